@@ -77,20 +77,16 @@ static void take_piece(struct raft *r, const struct raft_message *m,
     }
 }
 
-/*
- * Receives one chunk of a snapshot: steps 1 to 4 of Figure 13's "Receiver
- * implementation".
+/* Receives one chunk of a snapshot. These are steps 1 to 4 of Figure 13's
+ * "Receiver implementation", which rules.h calls IS_1 to IS_4:
  *
- * IS_1  Reject a leader whose term is older than ours.
- * IS_2  The first chunk (offset 0) starts a new snapshot.
- * IS_3  Store a chunk at its offset, if it directly follows the bytes that we
- *       have.
- * IS_4  Reply with the number of bytes stored, and wait for more chunks unless
- *       this chunk is the last.
+ * 1. Reject a leader whose term is older than ours.
+ * 2. Start a new snapshot if this is the first chunk (offset 0).
+ * 3. Store the chunk if it directly follows the bytes that we have.
+ * 4. Reply with the number of bytes stored, and wait for any further chunks.
  *
  * We store nothing if we have already committed every entry in the snapshot.
- * Once the whole snapshot is on disk, raft_on_snapshot_stored() installs it.
- */
+ * raft_on_snapshot_stored() performs the remaining steps. */
 void raft_on_install_snapshot(struct raft *r, const struct raft_message *m,
                               struct raft_effects *out)
 {
@@ -113,8 +109,8 @@ void raft_on_install_snapshot(struct raft *r, const struct raft_message *m,
     reply(r, m, installed, out);
 }
 
-/* Tells the leader at once that we have installed its snapshot. Without this
- * message, the leader would find out only after its next heartbeat. */
+/* Tells the leader that we have installed its snapshot. This saves time: the
+ * leader would otherwise learn it only from our reply to the next heartbeat. */
 static void tell_leader(struct raft *r, raft_index last_index,
                         struct raft_effects *out)
 {
@@ -126,12 +122,12 @@ static void tell_leader(struct raft *r, raft_index last_index,
         .last_included_index = last_index, .installed = true};
 }
 
-/* Installs a received snapshot (Figure 13, rules 6 to 8).
+/* Installs a received snapshot (Figure 13, rules 6 to 8). If our log has the
+ * snapshot's last entry, we keep the entries after it. Otherwise we discard the
+ * whole log.
  *
- * If our log has the snapshot's last entry, we keep the entries after it.
- * Figure 13 stops there, and leaves the state machine alone. We always load the
- * snapshot into the state machine, because we may be discarding entries that we
- * have not applied yet.
+ * Unlike Figure 13, we load the snapshot into the state machine in both cases.
+ * The snapshot may replace entries that we have not applied yet.
  *
  * We also adopt the snapshot's configuration, unless the kept entries contain a
  * newer one. */
@@ -155,14 +151,14 @@ static void install(struct raft *r, const struct raft_snapshot *s,
     }
 }
 
-/* Returns true if a received snapshot is consistent with our log.
+/* Returns true if a received snapshot is consistent with our log. The check
+ * relies on the fact that the snapshot's last entry is committed.
  *
- * The snapshot's last entry is committed. If our commit_index has reached that
- * entry, it must be in our log. The same holds if we have become the leader
- * since receiving the snapshot (Leader Completeness, Fig3:LC).
+ * Our log must contain that entry if we have committed it too. A leader's log
+ * must always contain it (Leader Completeness, Fig3:LC).
  *
- * In all other cases, we can check only that entry's term. It must lie between
- * the term of our last committed entry and our current term. */
+ * Otherwise we may lack the entry, so we check only its term. The term must lie
+ * between that of our last committed entry and current_term. */
 static bool continues_log(const struct raft *r, const struct raft_snapshot *s)
 {
     if (s->last_index <= r->commit_index || r->role == RAFT_LEADER) {
@@ -172,16 +168,14 @@ static bool continues_log(const struct raft *r, const struct raft_snapshot *s)
            s->last_term >= raft_log_term_at(&r->log, r->commit_index);
 }
 
-/*
- * Installs the leader's snapshot once all of it is on our disk: steps 5 to 8 of
- * Figure 13.
+/* Installs the leader's snapshot once all of it is on our disk. These are steps
+ * 5 to 8 of Figure 13, which rules.h calls IS_5 to IS_8:
  *
- * IS_5  The caller has saved the snapshot. If we have meanwhile applied every
- *       entry in it, use it only to compact our log, and skip the steps below.
- * IS_6  If our log has the snapshot's last entry, keep the entries after it.
- * IS_7  If not, discard the entire log.
- * IS_8  Reset the state machine and the configuration from the snapshot.
- */
+ * 5. The caller has saved the snapshot. If we have already applied every entry
+ *    in it, only compact our log, and stop.
+ * 6. If our log has the snapshot's last entry, keep the entries after it.
+ * 7. If not, discard the entire log.
+ * 8. Reset the state machine and the configuration from the snapshot. */
 enum raft_error raft_on_snapshot_stored(struct raft *r,
                                         const struct raft_snapshot *stored,
                                         struct raft_effects *out)
@@ -193,8 +187,8 @@ enum raft_error raft_on_snapshot_stored(struct raft *r,
         return RAFT_EINVALID;
     }
     if (got.last_index <= stored->last_index) {
-        /* No newer snapshot has started to arrive, so we are done receiving
-         * chunks. */
+        /* Stop expecting chunks. This is skipped if the leader has already
+         * begun to send a newer snapshot than the one just stored. */
         r->receiving = (struct raft_receiving){0};
     }
     if (!rule_if(out, IS_5, stored->last_index > r->last_applied)) {

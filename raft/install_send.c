@@ -25,12 +25,14 @@
  */
 #include "raft/internal.h"
 
-/* ---- Functions that time the wait for a snapshot chunk's reply ----------- */
+/* ---- The timeout for acknowledging a snapshot chunk ---------------------- */
 
-/* Special values of sending.ticks_left, the time that a follower has left to
- * acknowledge a snapshot chunk. The value 0 means that no chunk is in flight,
- * so the timer cannot expire at 0. Instead it stops at CHUNK_OVERDUE, and stays
- * there until the follower replies. */
+/* sending.ticks_left counts down while the leader waits for a follower to
+ * acknowledge a snapshot chunk. Its values mean:
+ *
+ *   0          No chunk is in flight.
+ *   1          The acknowledgment is overdue. The countdown stops here.
+ *   2 or more  The acknowledgment may still arrive in time. */
 enum { NO_CHUNK_IN_FLIGHT = 0, CHUNK_OVERDUE = 1 };
 
 static bool chunk_is_in_flight(const struct raft_sending *sending)
@@ -116,8 +118,7 @@ void raft_send_chunk(struct raft *r, size_t slot, struct raft_effects *out)
     new_request(r, slot, out)->offset = sending->offset;
 
     /* Give the follower one minimum election timeout to acknowledge the chunk.
-     * The timer counts down only to CHUNK_OVERDUE, because 0 means that no
-     * chunk is in flight. */
+     * CHUNK_OVERDUE is added because the countdown ends at that value. */
     sending->ticks_left = CHUNK_OVERDUE + r->settings.election_ticks_min;
 }
 

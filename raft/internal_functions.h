@@ -124,7 +124,7 @@ void raft_clear_votes(struct raft *r);
  * hearing from a leader, granting a vote, or entering a new term. */
 void raft_end_pre_vote(struct raft *r);
 
-/* ---- Functions that count majorities (quorum.c) -------------------------- */
+/* ---- Functions that check whether a majority agrees (quorum.c) ----------- */
 
 /* Returns true if a majority of the voters said yes; yes[i] is the answer of
  * config->members[i]. Joint consensus requires majorities of both C_old and
@@ -251,7 +251,7 @@ enum raft_error raft_on_append_entries(struct raft *r,
 void raft_follow_leader(struct raft *r, raft_server_id leader_id,
                         struct raft_effects *out);
 
-/* ---- Functions that send AppendEntries (append_send.c) ------------------- */
+/* ---- How a leader appends and sends entries (append_send.c) -------------- */
 
 /* Appends a client's commands to the leader's log, and starts to replicate them
  * (rule LDR_2 in rules.h). On failure, appends nothing and returns
@@ -291,9 +291,9 @@ void raft_attach_entries(const struct raft *r, struct raft_effects *out);
 void raft_on_append_entries_result(struct raft *r, const struct raft_message *m,
                                    struct raft_effects *out);
 
-/* Records that a follower's log matches ours up to match_index, and commits any
- * entries that a majority now has. If we are handing over leadership to this
- * follower and it has our whole log, tells it to start an election. */
+/* Records that a follower's log matches the leader's up to match_index, and
+ * commits any entries that a majority now has. Also continues a leadership
+ * transfer, which may have been waiting for this follower to catch up. */
 void raft_take_match(struct raft *r, size_t slot, raft_index match_index,
                      struct raft_effects *out);
 
@@ -342,9 +342,9 @@ void raft_check_uncommitted(const struct raft *r, raft_index from);
 void raft_config_after_append(struct raft *r, raft_index from,
                               struct raft_effects *out);
 
-/* Updates the configuration after the entries from index `from` onward were
- * deleted. If the current configuration's entry was among them, the server
- * falls back to the previous configuration. */
+/* Updates r->config after the log entries from index `from` onward were
+ * deleted. If r->config came from a deleted entry, the server returns to the
+ * previous configuration. */
 void raft_config_after_truncate(struct raft *r, raft_index from,
                                 struct raft_effects *out);
 
@@ -443,9 +443,9 @@ void raft_advance_to_snapshot(struct raft *r);
  * and there is no gap between them. */
 bool raft_start_fits_snapshot(const struct raft_start *start);
 
-/* Prepares the empty log in memory at startup, by setting its base_index and
- * base_term. Returns the entries from disk that follow base_index. The caller
- * must copy those into the log. */
+/* At startup, sets the index at which the log in memory begins. That index is
+ * greater than 1 if earlier entries were compacted away. Returns the entries of
+ * start->log that the caller must then copy into memory. */
 struct raft_slice raft_place_log(struct raft *r,
                                  const struct raft_start *start);
 

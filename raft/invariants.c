@@ -70,11 +70,10 @@ static void check_snapshot(const struct raft *r)
 /* Checks that the leader's next_index and match_index values are within its
  * log.
  *
- * If options.lease is on, also checks that next_index is greater than
- * match_index. Without that option, the rule can break when a follower's disk
- * loses entries: the leader lowers next_index, but keeps match_index.
- * raft_progress_lost() resets match_index in that case, but it relies on
- * timestamps that advance only with options.lease. */
+ * Also checks that next_index > match_index, but only if options.lease is on.
+ * Suppose that a follower's disk loses acknowledged entries. The leader detects
+ * this by using timestamps, which it has only with that option. Without them,
+ * it keeps the old match_index while rejections push next_index down. */
 static void check_leader(const struct raft *r)
 {
     const raft_index last_index = raft_log_last_index(&r->log);

@@ -129,9 +129,9 @@ void raft_append_reserved(struct raft *r, struct raft_effects *out)
 
 /* Deletes the entries from index `from` onward.
  *
- * An append may be half done: raft_log_reserve() stores new entries in the
- * array just past the log's last entry. Any such entries are moved down to
- * close the gap. */
+ * A follower copies new entries into the array with raft_log_reserve() before
+ * it deletes the conflicting ones. Those copies lie just past the log's end, so
+ * they are moved down to its new end. */
 void raft_log_truncate_from(struct raft_log *log, raft_index from)
 {
     const size_t old_count = log->count;

@@ -161,7 +161,9 @@ static bool set_aside(struct raft_log *log, size_t gone)
     }
     memcpy(entries, log->entries + gone, left * sizeof(*entries));
     memcpy(marks, log->marks + gone, left * sizeof(*marks));
-    /* First free any entries that still remain from the previous compaction. */
+    /* Compacted entries are freed a few at a time, so log->forgotten may still
+     * hold some from the previous compaction. Free those before replacing
+     * it. */
     free_forgotten(log, SIZE_MAX);
     log->forgotten = log->entries;
     log->forgotten_count = gone;

@@ -64,8 +64,8 @@ void raft_config_before(const struct raft *r, raft_index index,
                         struct raft_config *config)
 {
     if (r->config.index < index) {
-        /* Even the newest configuration lies before `index`, so there is no
-         * need to search the log. */
+        /* The current configuration was appended before `index`, so it is the
+         * one that we are looking for. */
         *config = r->config;
     } else if (!find_latest(r, r->log.base_index + 1, index - 1, config)) {
         *config = r->snapshot.config;

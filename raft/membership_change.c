@@ -4,23 +4,20 @@
  * (section 6, Figure 11; dissertation 4.3).
  *
  * raft_on_change() starts a change. After every input, raft_continue_change()
- * looks at the current configuration and takes the next step if it is due. The
- * tags, such as MB_3, name rules in rules.h.
+ * takes the next step if it is due. Tags such as MB_3 name rules in rules.h.
  *
- *   Configuration      Waits for              Next step
- *   C_old              a client's request     append C_old + learners  (MB_3)
- *   C_old + learners   learners to catch up   append C_old,new         (MB_5)
- *   C_old,new          its own commitment     append C_new             (MB_6)
- *   C_new              its own commitment     answer the client; step down if
- *                                             not in C_new             (MB_7)
+ * 1. Add the new servers to C_old as non-voting members, called learners
+ *    (MB_3).
+ * 2. Once the learners have caught up, append C_old,new (MB_5).
+ * 3. Once C_old,new is committed, append C_new (MB_6).
+ * 4. Once C_new is committed, answer the client. A leader that is not in C_new
+ *    then steps down (MB_7).
  *
- * A change that adds no server skips the learners. If the learners do not catch
+ * A change that adds no server starts at step 2. If the learners do not catch
  * up, the change fails and the leader appends C_old again (MB_9).
  *
- * From C_old,new on, the log and commit_index alone determine the next step, so
- * a new leader finishes its predecessor's change. joint.c builds the
- * configurations.
- */
+ * Steps 3 and 4 depend only on the log and commit_index, so a new leader can
+ * finish its predecessor's change. joint.c builds the configurations. */
 #include "raft/internal.h"
 
 /* Appends a configuration to the leader's log, where it takes effect at once
@@ -56,11 +53,11 @@ bool raft_is_changing(const struct raft *r)
 /* Returns true if the leader may start a membership change. The previous change
  * must be complete and committed.
  *
- * Unlike the paper, we also require a committed entry from the current term. An
- * earlier leader may have left an uncommitted configuration on some other
- * server. That server could be elected by a majority that does not overlap with
- * a majority of our new configuration. Committing an entry from our term
- * prevents this, because a server without that entry cannot win an election. */
+ * Unlike the paper, we also require a committed entry from the current term
+ * (Ongaro, raft-dev mailing list, 2015). Suppose that an earlier leader left a
+ * configuration on another server, but not in our log. Once an entry from our
+ * term is committed, that configuration can never be committed, so it cannot
+ * compete with ours. */
 static bool may_begin(const struct raft *r)
 {
     if (raft_is_changing(r) || r->config.index > r->commit_index) {
@@ -105,10 +102,10 @@ static enum raft_error begin(struct raft *r, struct raft_effects *out)
     return err;
 }
 
-/* Handles a request for the members that the cluster already has, perhaps with
- * new names. We cannot report success at once, because we may have been
- * deposed, and a new leader may have changed the members. So we append the
- * configuration again, and report success once it is committed. */
+/* Handles a membership change that keeps the same servers, and at most renames
+ * them. We cannot report success at once: a newer leader may have changed the
+ * members without our knowledge. So we append the configuration again, and
+ * report success once it is committed. */
 static enum raft_error reappend_current_config(struct raft *r,
                                                struct raft_effects *out)
 {
@@ -173,9 +170,11 @@ void raft_end_change(struct raft *r, enum raft_change_outcome outcome,
 }
 
 /* Abandons a membership change: appends a configuration without the new,
- * non-voting servers (learners). A new leader must first commit an entry from
- * its own term, for the reason given at may_begin(). Until then, this function
- * does nothing. */
+ * non-voting servers (learners).
+ *
+ * A new leader also calls this, to remove learners that its predecessor added.
+ * Nothing happens until the leader has committed an entry from its own term, as
+ * with any membership change. */
 static void remove_learners(struct raft *r, struct raft_effects *out)
 {
     const struct raft_config config = raft_config_without_learners(&r->config);
@@ -193,9 +192,9 @@ static void remove_learners(struct raft *r, struct raft_effects *out)
 static void continue_with_learners(struct raft *r, struct raft_effects *out)
 {
     if (!client_is_waiting(r)) {
-        /* We have no request that says which voters are wanted. Either the
-         * change has already failed, or an earlier leader received the request.
-         * We cannot complete the change, so remove its learners. */
+        /* The non-voting members (learners) are left over from a membership
+         * change that failed, or that an earlier leader began. We do not know
+         * that change's C_new, so we cannot finish it. Remove the learners. */
         remove_learners(r, out);
         return;
     }
@@ -258,9 +257,8 @@ void raft_continue_change(struct raft *r, raft_index old_commit_index,
     } else if (raft_config_has_learners(&r->config)) {
         continue_with_learners(r, out);
     } else if (committed || r->commit_index > old_commit_index) {
-        /* This is an ordinary configuration, with no learners and no joint
-         * consensus. If a membership change is in progress, this configuration
-         * is its C_new, and the change ends once it is committed. */
+        /* If a membership change is in progress, it has reached its last step:
+         * waiting for C_new to be committed. */
         finish(r, committed, out);
     }
 }

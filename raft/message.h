@@ -70,7 +70,8 @@ struct raft_append_entries {
 
 struct raft_append_entries_result {
     bool success;
-    /* Figure 2's AppendEntries reply does not have the fields below. */
+    /* The rest of this struct is our addition to Figure 2, whose reply has only
+     * `term` and `success`. */
 
     /* On success, the index up to which the follower's log matches the
      * leader's. */
@@ -104,30 +105,33 @@ struct raft_install_snapshot {
     raft_index last_included_index;
     raft_term last_included_term;
     uint64_t offset; /* byte offset of the chunk in the snapshot file */
-    /* The chunk's data, which the message does not own. In an outgoing message,
-     * raft_step() leaves the fields `bytes`, `byte_count` and `done` empty. The
-     * caller of raft_step() fills them in from the snapshot file. */
+    /* The chunk's data. The message only borrows it; whoever sets this pointer
+     * frees the memory.
+     *
+     * In an outgoing message, raft_step() leaves `bytes`, `byte_count` and
+     * `done` empty. Its caller fills them in from the snapshot file. */
     const uint8_t *bytes;
     uint32_t byte_count;
     bool done; /* true if this is the last chunk */
     /* Figure 13's InstallSnapshot does not have the fields below. */
 
-    /* True if the request has no chunk. It then serves as a heartbeat, and asks
-     * how many bytes the follower has stored. */
+    /* True if this InstallSnapshot is only a heartbeat, with no chunk of data.
+     * The follower's reply still says how many bytes it has stored. */
     bool is_heartbeat;
     /* The size and checksum of the whole snapshot file. The follower uses them
      * to avoid mixing chunks from different snapshots. */
     uint64_t file_bytes;
     uint32_t checksum;
-    /* These two fields have the same meaning as in struct raft_append_entries.
-     * The follower copies them into its reply. */
+    /* read_round is the number of the leader's latest round of heartbeats, and
+     * sent_tick is the time of sending. The follower copies both into its
+     * reply, so that the leader knows how old the answered request is. */
     uint64_t read_round;
     raft_tick sent_tick;
 };
 
 struct raft_install_snapshot_result {
-    /* Figure 13's reply has only the term, so this whole struct is our
-     * addition. */
+    /* None of these fields is in Figure 13. The figure's reply has only the
+     * term, which we keep in struct raft_message. */
 
     /* True if the follower needs no more of this snapshot. Either it has
      * installed the snapshot, or it had already committed all the entries in

@@ -30,13 +30,13 @@ static raft_write_seq write_needed_by_answer(const struct raft *r,
                     raft_log_written_by(&r->log, match_index));
 }
 
-/* Returns the sequence number of the disk write that a message must wait for,
- * or 0 for none.
+/* Returns the sequence number of the disk write that must complete before a
+ * message is sent, or 0 if the message need not wait.
  *
- * A leader's requests never wait, so the leader may send entries that are not
- * on its own disk yet. That is safe, because the leader's copy counts toward a
- * majority only once it is on disk. A PreVote request does not wait either,
- * because it changes no persistent state. */
+ * A pre-vote request need not wait, because it changes no persistent state.
+ *
+ * A leader may send entries before they are on its own disk. That is safe,
+ * because its own copy counts toward a majority only once it is on disk. */
 static raft_write_seq write_needed_by(const struct raft *r,
                                       const struct raft_message *m)
 {
@@ -91,9 +91,11 @@ static void number_log_writes(struct raft *r, struct raft_effects *out)
     }
 }
 
-/* Gives sequence numbers to the disk writes that this raft_step() asks for, in
- * the order in which the disk must perform them. Then records in each outgoing
- * message which unfinished write it must wait for, if any. */
+/* Numbers the disk writes that this raft_step() requests. The disk must perform
+ * them in that order.
+ *
+ * Also sets needs_write in each outgoing message that has to wait for an
+ * unfinished write. */
 void raft_number_writes(struct raft *r, struct raft_effects *out)
 {
     number_hard_state(r, out);
@@ -120,15 +122,17 @@ static void advance_durable_index(struct raft *r)
     }
 }
 
-/* Handles the report that disk writes have completed. A server's own vote and
- * own log entries count toward a majority only once they are on disk. So a
- * candidate may now win its election, and a leader may now commit entries. */
+/* Handles the report that all disk writes up to number `seq` have completed.
+ *
+ * A candidate may now win its election, because its own vote counts only once
+ * it is on disk. Likewise, a leader may now commit entries, because its own
+ * copies count only once they are on disk. */
 enum raft_error raft_on_persisted(struct raft *r, raft_write_seq seq,
                                   struct raft_effects *out)
 {
     if (seq < r->persisted_seq || seq > r->last_write_seq) {
-        /* The reported sequence number is lower than one reported before, or
-         * belongs to a write that we never requested. */
+        /* The caller's count of completed disk writes has gone backward, or
+         * includes a write that we never requested. */
         return RAFT_EINVALID;
     }
     r->persisted_seq = seq;
@@ -144,13 +148,14 @@ enum raft_error raft_on_persisted(struct raft *r, raft_write_seq seq,
 /* Restores current_term and voted_for from disk, and marks them and the log as
  * durable.
  *
- * The file that holds the term and vote can be older than the log. The log may
- * then end with an entry from a later term T. We adopt term T, without knowing
- * whether we voted in it.
+ * The term and vote have their own file, which can be older than the log, for
+ * example after restoring a backup. Suppose that the file says term 4, but the
+ * log ends with an entry from term 5. We adopt term 5, without knowing whether
+ * we voted in it.
  *
- * Even so, we cannot help to elect a second leader for T. Every candidate for T
- * began its election before it had any entry from T. Its log is thus less up to
- * date than ours, and we deny it our vote (section 5.4.1). */
+ * We still cannot vote for a second leader in term 5. A candidate for term 5
+ * has no entry from that term yet, so its log is less up to date than ours
+ * (section 5.4.1). */
 static void restore_state(struct raft *r, const struct raft_start *start)
 {
     r->current_term = r->saved_term = start->current_term;

@@ -25,12 +25,13 @@ const struct raft_options raft_options_default = {
     .max_uncommitted_bytes = 64u << 20,
     .max_apply_entries = 1024,
     .catch_up_rounds = 10,
-    /* The same as max_in_flight_entries, so that compaction keeps the entries
-     * that may have to be resent to a follower. */
+    /* Compaction keeps as many entries as a leader may have in flight to one
+     * follower. Entries that the network loses can then be resent. */
     .keep_entries = 16384,
     .keep_bytes = 16u << 20,
-    /* This limits the length of a leader's lease. It equals the default minimum
-     * election timeout of raftd, the server program. */
+    /* The longest time for which a follower promises its leader not to vote. It
+     * equals the default minimum election timeout of raftd, the server
+     * program. */
     .max_promise_ticks = 15};
 
 const char *raft_error_text(enum raft_error error)
@@ -45,8 +46,8 @@ const char *raft_error_text(enum raft_error error)
     case RAFT_EBUSY:
         return "the server is busy; try again later";
     case RAFT_EINVALID:
-        /* Do not reword this text: it starts an HTTP error response, and
-         * clients may match on it. */
+        /* Do not reword this text. Some HTTP error responses begin with these
+         * words, and clients may match on them. */
         return "input makes no sense";
     case RAFT_EDISK:
         return "a disk write failed";
@@ -104,7 +105,8 @@ struct raft *raft_create(const struct raft_settings *settings)
      * multiply the id by a large constant first. */
     r->random_state =
         settings->random_seed ^ (settings->id * 0xd1342543de82ef95u);
-    /* Start as if no leader had been heard for a long time. */
+    /* We have not heard from a leader yet. A value of 0 would mean that we just
+     * had, and could make us ignore RequestVote. */
     r->ticks_since_leader = settings->election_ticks_max;
     /* The clock starts at 1, because a time of 0 means "no time recorded". */
     r->now = 1;
@@ -121,8 +123,8 @@ void raft_destroy(struct raft *r)
 }
 
 /* Returns true if we are sending a snapshot to a follower that has replied
- * recently. Unresponsive followers are excluded, because sending to them might
- * never finish. */
+ * recently. The server postpones its next snapshot while this is true, and a
+ * dead follower must not cause such a delay. */
 static bool is_sending_snapshot(const struct raft *r)
 {
     for (size_t slot = 0; slot < r->config.member_count; slot++) {
@@ -134,8 +136,9 @@ static bool is_sending_snapshot(const struct raft *r)
     return false;
 }
 
-/* Returns for how many more ticks the leader may serve reads directly from its
- * state machine, because no other leader can be elected (its lease).
+/* Returns the ticks left in the leader's lease, a period in which no other
+ * leader can be elected. During the lease, reads can go straight to the state
+ * machine.
  *
  * Returns 0 until an entry from the current term has been applied. Before that,
  * the state machine may lack writes that an earlier leader acknowledged. */

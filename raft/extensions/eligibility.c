@@ -2,28 +2,26 @@
  *
  * eligibility.c - the cases in which a server must not start an election.
  *
- * In Figure 2, every election timeout starts an election. This implementation
- * makes three exceptions.
+ * In Figure 2, every election timeout starts an election. Here, a server
+ * ignores the timeout in three cases:
  *
- * A server that is not a voter waits.
- *
- * A server that has just restarted waits, because a leader's lease may still
- * rely on this server not voting (check_quorum.c).
- *
- * With PreVote, a server waits while its last vote is being written to disk.
- * That gives the current election time to finish (prevote.c). */
+ * 1. It is not a voter.
+ * 2. It has just restarted. Before the restart, it may have promised a leader
+ *    not to vote for a while (check_quorum.c).
+ * 3. PreVote is on, and the server is still writing its vote to disk. A new
+ *    election would abort the one that is waiting for this vote. */
 #include "raft/internal.h"
 
 static bool is_eligible(const struct raft *r)
 {
     if (r->hold_ticks_left > 0) {
-        /* We have just restarted, so we must not vote yet, even for ourselves.
-         * A leader's lease may still rely on that (check_quorum.c). */
+        /* We have just restarted. Before that, we may have promised a leader
+         * not to vote for a while, even for ourselves (check_quorum.c). */
         return false;
     }
     if (raft_vote_is_being_persisted(r)) {
-        /* Do not start a new election while our vote is still being written to
-         * disk. The current election may yet succeed. */
+        /* Our vote counts only once it is on disk, and may then decide the
+         * current election. Starting a new election would abort that one. */
         return false;
     }
     return raft_may_campaign(r);

@@ -14,10 +14,9 @@
 
 /* ---- Functions for PreVote (prevote.c; dissertation 9.6) ----------------- */
 
-/* Returns true if our vote in this term is still being written to disk. The
- * current election may be waiting for that vote, and starting a new term would
- * abort it. Only PreVote makes use of this, so the result is always false if
- * options.pre_vote is off. */
+/* Returns true if PreVote is on and our vote in this term is still being
+ * written to disk. Starting a new term now would abort an election that our
+ * vote may yet decide. */
 bool raft_vote_is_being_persisted(const struct raft *r);
 
 /* Asks the other voters whether they would vote for us in the next term, and
@@ -35,18 +34,21 @@ void raft_on_pre_vote_result(struct raft *r, const struct raft_message *m,
 
 /* ---- Functions that postpone an election (eligibility.c) ----------------- */
 
-/* Restarts an expired election timer if this server must not start an election
- * now, for example because it is not a voter. The timeout shows that the leader
- * has gone silent, so this also clears leader_id. */
+/* Skips an election that this server must not start, for example because it is
+ * not a voter. Skipping restarts the election timer and clears leader_id. Does
+ * nothing until the election timer has expired. */
 void raft_postpone_election_if_ineligible(struct raft *r,
                                           struct raft_effects *out);
 
 /* ---- Functions for CheckQuorum and leader leases (check_quorum.c) -------- */
 
-/* Advances the timers for leader leases by `ticks`. One is the clock with which
- * a leader measures its lease. Followers and candidates have two more, which
- * keep them from voting during a lease. These run from the last message from a
- * leader, and from the last restart. */
+/* Advances the timers behind leader leases by `ticks`. A lease is a period in
+ * which no other leader can be elected, because a majority has promised not to
+ * vote.
+ *
+ *   - `now` tells a leader when its lease ends.
+ *   - ticks_since_leader delays voting after a message from a leader.
+ *   - hold_ticks_left delays voting after a restart. */
 void raft_lease_tick(struct raft *r, uint32_t ticks);
 
 /* On a leader, adds `ticks` to the time since each follower last replied. */
@@ -67,23 +69,24 @@ bool raft_hears_majority(const struct raft *r, bool counts_itself);
  * majority. */
 void raft_check_quorum(struct raft *r, struct raft_effects *out);
 
-/* Returns true if the leader should send an empty heartbeat right after the
- * request `sent`. It should after a snapshot chunk. If CheckQuorum is on, it
- * also should after resending entries (is_retry).
+/* Returns true if the leader should follow the request `sent` with an empty
+ * heartbeat. A follower with a slow disk may answer the request late, but it
+ * answers the heartbeat at once. The leader then knows that the follower is
+ * alive.
  *
- * A follower with a slow disk may be late in replying to such a request. It
- * replies to the heartbeat at once, so the leader knows that it is alive. */
+ * The result is true for every snapshot chunk. If CheckQuorum is on, it is also
+ * true for entries that are being resent (is_retry). */
 bool raft_needs_extra_heartbeat(const struct raft *r,
                                 const struct raft_message *sent, bool is_retry);
 
-/* After this server hears from a leader, it promises not to vote for a while.
- * Returns the length of that period in ticks, or 0 if leases are off. The
- * promise lets the leader serve reads without heartbeats (a lease). */
+/* Returns for how many ticks this server promises not to vote after it hears
+ * from a leader. Such promises assure the leader that it cannot be replaced in
+ * that time. Returns 0 if options.lease is off. */
 uint32_t raft_promised_ticks(const struct raft *r);
 
-/* Extends the leader's lease using an AppendEntries reply. The reply says how
- * long the follower will refuse to vote, and this function records when that
- * period ends. */
+/* Records until when a follower has promised, in its AppendEntries reply, not
+ * to vote. While a majority is bound by such promises, no other leader can be
+ * elected. That period is the leader's lease. */
 void raft_record_lease_promise(struct raft *r, size_t slot,
                                const struct raft_append_entries_result *result);
 
@@ -95,9 +98,9 @@ raft_tick raft_lease_left(const struct raft *r);
  * which no other leader can be elected. */
 bool raft_has_lease(const struct raft *r);
 
-/* Keeps this server from voting for a while after startup (rule LS_2 in
- * rules.h). Before the restart, it may have promised a leader not to vote (a
- * lease). Does nothing if leases are off. */
+/* Keeps this server from voting for a while after a restart. The server may
+ * have promised a leader not to vote, and the restart must not break that
+ * promise. Does nothing if options.lease is off. See rule LS_2 in rules.h. */
 void raft_hold_vote_after_restart(struct raft *r, struct raft_effects *out);
 
 /* ---- Functions for pipelining and flow control (progress.c) -------------- */
@@ -129,12 +132,12 @@ void raft_progress_sent(struct raft *r, size_t slot, size_t entry_count);
 bool raft_progress_is_in_flight(const struct raft *r, size_t slot,
                                 raft_index index);
 
-/* Returns true if a follower's rejection at prev_log_index is out of date,
- * because the follower has since acknowledged that entry.
+/* Returns true if a follower's rejection of AppendEntries is out of date,
+ * because the follower has since acknowledged the entry at prev_log_index.
  *
- * The follower might instead have lost the entry. raft_progress_lost() rules
- * that out first, but works only if options.lease is on. Without that option,
- * this function therefore always returns false. */
+ * Always returns false if options.lease is off. Requests then carry no
+ * timestamps, so a late rejection looks the same as one from a follower whose
+ * disk has lost the entry. */
 bool raft_progress_confirmed_since(const struct raft *r, size_t slot,
                                    raft_index prev_log_index);
 
@@ -157,15 +160,18 @@ bool raft_record_append_reply(struct raft *r, size_t slot,
                               const struct raft_append_entries_result *result,
                               struct raft_effects *out);
 
-/* Updates flow control after a follower has acknowledged entries up to
- * match_index. The leader may now send this follower several requests without
- * waiting for replies (pipelining). The caller must update r->match_index
- * afterwards, because this function compares the new value with the old one. */
+/* Updates flow control after a follower has proven that its log matches ours up
+ * to match_index. The leader may now send it requests without waiting for each
+ * reply (pipelining).
+ *
+ * Call this before updating r->match_index[slot], because the function needs
+ * the old value. */
 void raft_progress_proven(struct raft *r, size_t slot, raft_index match_index);
 
-/* Returns true if a rejection of AppendEntries proves that the follower has
- * lost acknowledged entries (rule LE_1 in rules.h). In that case, also resets
- * the follower's next_index and match_index. */
+/* Returns true if a follower's disk has lost entries (rule LE_1 in rules.h).
+ * The sign of a loss is that the follower acknowledged an entry, but rejects a
+ * later request for lacking that entry. After a loss, this function resets the
+ * follower's next_index and match_index. */
 bool raft_progress_lost(struct raft *r, size_t slot,
                         const struct raft_append_entries_result *refusal,
                         struct raft_effects *out);

@@ -7,14 +7,15 @@
  * asks the others whether they would vote for it. It increments its term only
  * if a majority would. Asking needs no disk write.
  *
- * A pre-vote request is a RequestVote with pre_vote set. Its `term` is the
- * sender's current term, and its asked_term is the next term.
+ * The request is a RequestVote with pre_vote set. For example, a server in term
+ * 5 sends term = 5 and asked_term = 6: "Would you vote for me in term 6?"
  *
- * PreVote also helps on slow disks, where saving a vote can take longer than an
- * election timeout. Each election would then be aborted by the next one. To
- * prevent that, a server neither requests nor grants pre-votes while its vote
- * is being saved. And a candidate that times out remains a candidate while it
- * asks for pre-votes, so votes that arrive late can still elect it. */
+ * Suppose that saving a vote to disk takes longer than the election timeout.
+ * Then every election would time out before its votes arrive. Two rules let
+ * such an election finish:
+ *
+ * - A server neither requests nor grants pre-votes while it is saving a vote.
+ * - A candidate keeps counting late votes while it asks for pre-votes. */
 #include "raft/internal.h"
 
 bool raft_vote_is_being_persisted(const struct raft *r)

@@ -29,9 +29,9 @@ bool raft_record_reply(struct raft *r, size_t slot, uint64_t read_round,
         return false;
     }
     if (sent_tick < peer->valid_from) {
-        /* This follower's disk has lost entries, and this reply answers a
-         * request from before we detected the loss. Ignore the reply, because
-         * it may acknowledge the lost entries. */
+        /* Ignore this old reply. Since sending the request, we have learned
+         * that the follower's disk lost entries. The reply might acknowledge
+         * entries that are now gone. */
         return false;
     }
     peer->ticks_silent = 0;
@@ -46,8 +46,8 @@ void raft_progress_proven(struct raft *r, size_t slot, raft_index match_index)
     if (match_index > r->match_index[slot]) {
         peer->proven_tick = r->now;
         peer->ticks_stalled = 0;
-        /* Any snapshot that this follower needs later is a fresh start, so
-         * forget how many snapshot bytes it had stored. */
+        /* If this follower needs another snapshot later, measure its progress
+         * from byte 0 again. */
         peer->sending.farthest = 0;
         /* Stop waiting for a reply, so that the next request can be sent. */
         peer->awaiting = false;
@@ -64,16 +64,15 @@ void raft_progress_proven(struct raft *r, size_t slot, raft_index match_index)
  * Figure 2 assumes that this never happens, but a faulty disk can lose writes
  * in a power failure.
  *
- * The follower has lost an entry if it first acknowledges the entry, and then
- * rejects a request with that entry as prev_log_index. Lost entries must not
- * count toward a majority. We therefore reset the follower's match_index to 0,
- * and ignore its replies to all earlier requests.
+ * Suppose that a follower acknowledges entry 7. Afterwards we send a request
+ * with prev_log_index 7, and the follower rejects it. Then entry 7 is lost, and
+ * must not count toward a majority. So we reset the follower's match_index to
+ * 0, and ignore its replies to all earlier requests.
  *
- * A rejection proves a loss only if its request was sent after the
- * acknowledgment arrived, because replies can arrive out of order. We check
- * that with timestamps from r->now, a tick counter that exists for leases and
- * advances only if options.lease is on. Without that option, a loss is never
- * detected, and the leader just lowers next_index, as in Figure 2. */
+ * Replies can arrive out of order, so we use timestamps to check that the
+ * request really was sent afterwards. The clock for these timestamps (r->now)
+ * runs only if options.lease is on. Otherwise no loss is detected, and the
+ * leader just lowers next_index, as in Figure 2. */
 bool raft_progress_lost(struct raft *r, size_t slot,
                         const struct raft_append_entries_result *refusal,
                         struct raft_effects *out)
@@ -139,7 +138,7 @@ static bool window_has_room(const struct raft *r, size_t slot)
     const raft_index match = r->match_index[slot];
     const raft_index sent = r->next_index[slot] - 1;
 
-    /* There is always room if no entries are in flight. */
+    /* The limits do not apply if no entries are in flight (sent <= match). */
     return sent <= match || (sent - match < o->max_in_flight_entries &&
                              (o->max_in_flight_bytes == 0 ||
                               raft_log_bytes_between(&r->log, match, sent) <
@@ -191,13 +190,12 @@ bool raft_can_accept_proposal(const struct raft *r,
     uint64_t bytes =
         raft_log_bytes_between(&r->log, done, raft_log_last_index(&r->log));
 
-    /* Ignore the limit in two cases, where it would block commands forever.
+    /* Ignore max_uncommitted_bytes in two cases, where waiting would not help:
      *
-     * First, no entries are pending (bytes == 0). Commands that exceed the
-     * limit now would never fit.
-     *
-     * Second, the log has no entry from this term. Pending entries from older
-     * terms can be committed only together with a new entry (section 5.4.2). */
+     * 1. Nothing is pending (bytes == 0). A batch of commands that is larger
+     *    than the limit would otherwise be rejected forever.
+     * 2. The log has no entry from this term. The pending entries cannot be
+     *    committed until we append one (section 5.4.2). */
     if (limit == 0 || bytes == 0 ||
         raft_log_last_term(&r->log) != r->current_term) {
         return true;

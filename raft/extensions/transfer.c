@@ -50,8 +50,8 @@ enum raft_error raft_on_transfer(struct raft *r, raft_server_id to,
     }
     if (target == r->settings.id ||
         !raft_config_will_vote(&r->config, target)) {
-        /* Leadership cannot go to this server itself, or to a server that will
-         * not be a voter. */
+        /* The successor must be another server, and must be a voter. During
+         * joint consensus, it must be a voter in C_new. */
         return RAFT_EINVALID;
     }
     rule(out, TR_1);
@@ -69,10 +69,10 @@ void raft_continue_transfer(struct raft *r, struct raft_effects *out)
         r->match_index[slot] != raft_log_last_index(&r->log)) {
         return;
     }
-    /* TimeoutNow makes our successor start an election, in which servers vote
-     * even during our lease. The network may delay the message for any length
-     * of time. We therefore cannot use a lease for the rest of this term, and
-     * must confirm our leadership before each read. */
+    /* From now on, our successor may be elected at any moment: voters' promises
+     * not to vote do not apply to its election. TimeoutNow may also arrive
+     * arbitrarily late. So for the rest of this term, we must confirm our
+     * leadership before each read. */
     r->timeout_now_sent = true;
     (void)raft_new_message(r, RAFT_TIMEOUT_NOW, r->transfer_to, out);
 }

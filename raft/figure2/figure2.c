@@ -266,13 +266,13 @@ static void send_append_entries(const struct server *s, int to)
 }
 
 /* Handles a follower's reply to AppendEntries. After a success, updates
- * match_index and next_index (LDR_3A). After a rejection, decrements next_index
- * and retries (LDR_3B).
+ * match_index and next_index (rule LDR_3A). After a rejection, decrements
+ * next_index and retries (rule LDR_3B).
  *
- * Acting on a late or duplicated reply would cause a needless request. So a
- * success counts only if it raises match_index. A rejection counts only if it
- * is for the entry just before next_index, and that entry is not already known
- * to match. */
+ * Late and duplicated replies are ignored, because they would cause needless
+ * requests. A success is late if it does not raise match_index. A rejection is
+ * late if next_index has moved since the request, or if the follower has since
+ * acknowledged the entry at prev_log_index. */
 static void on_append_entries_reply(struct server *s, const struct message *m)
 {
     const int id = m->from;
@@ -296,9 +296,9 @@ static void on_append_entries_reply(struct server *s, const struct message *m)
  * and is from the current term (CM_1).
  *
  * An entry from an older term can be overwritten even when a majority has it
- * (Figure 8). Older entries are therefore committed only together with an entry
- * from the current term. Here they wait for a client's next command. Section 8
- * avoids that wait with a no-op entry. */
+ * (Figure 8). It is therefore committed only together with an entry from the
+ * current term. In this file, a new leader commits nothing until a client sends
+ * a command. Section 8 avoids that wait with a no-op entry. */
 static void advance_commit_index(struct server *s)
 {
     for (int n = s->last_index; n > s->commit_index; n--) {

@@ -16,9 +16,9 @@
 /* Serializes or deserializes a member's address or name, which is held in an
  * array of `size` bytes.
  *
- * The model checker renumbers servers to find states that are the same except
- * for server ids. Addresses and names would make such states differ, so "" is
- * written when servers are renumbered. */
+ * Writes "" if the model checker is swapping server ids. It swaps them to find
+ * states that differ only in which server is which. Addresses and names would
+ * still tell those states apart. */
 static void text(struct image *im, char *to, size_t size)
 {
     const bool is_included =
@@ -237,8 +237,9 @@ static void role_and_time(struct image *im, struct raft *r)
     u32(im, &r->heartbeat_ticks_left);
     u32_if(im, &r->ticks_since_leader, s->options.stickiness);
     u32(im, &r->hold_ticks_left);
-    /* If the election timeout is fixed, the random number generator has no
-     * effect. The model checker then ignores the generator's state. */
+    /* With a fixed election timeout, random_state has no effect. It is then
+     * written as 0 for the model checker, so that states that differ only in
+     * this field compare equal. */
     u64_if(im, &r->random_state,
            s->election_ticks_min != s->election_ticks_max);
     flag(im, &r->started);

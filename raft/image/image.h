@@ -27,22 +27,22 @@ size_t raft_image_encode(const struct raft *r, bool brief, uint8_t *bytes);
  * runs out. */
 struct raft *raft_image_decode(const uint8_t *bytes, size_t byte_count);
 
-/* Serializes a server's state in normalized form, so that states that behave
- * the same get the same bytes. Normalizing makes these changes:
+/* Serializes a server's state for the model checker, which compares the bytes
+ * to avoid exploring a state twice. Returns the number of bytes. If `bytes` is
+ * NULL, only counts them.
  *
- *   - Disk writes are numbered from the last completed write.
- *   - The random seed is written as 0.
- *   - Timers and the random number generator's state are written as 0 if the
- *     server's settings make no use of them.
- *   - Each server id below renamed_count becomes renamed[id]. Members'
- *     addresses and names are omitted.
+ * Details that cannot affect the server's future behavior are left out. Pending
+ * disk writes are renumbered from 1. The random seed is written as 0, and so
+ * are unused timers and unused random state.
  *
- * If `renamed` is NULL, ids and addresses are kept. It must be NULL if the
- * membership can change, because ids inside log entries are not renamed.
- * Renaming can change behavior in one case: a leadership transfer without a
- * named target may pick a different successor.
+ * `renamed` lets the checker match states that differ only in which server is
+ * which. Each id below renamed_count is written as renamed[id], and addresses
+ * and names are omitted. Pass NULL to keep them all. Renaming has two limits:
  *
- * Returns the number of bytes. If `bytes` is NULL, only counts them. */
+ * - It must not be used if the membership can change, because ids inside log
+ *   entries are not renamed.
+ * - A leadership transfer without a named target may pick a different successor
+ *   after renaming. */
 size_t raft_image_normalize(const struct raft *r,
                             const raft_server_id renamed[],
                             size_t renamed_count, uint8_t *bytes);

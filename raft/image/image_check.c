@@ -31,9 +31,9 @@ static bool indexes_are_valid(const struct raft *r)
            r->persisted_seq <= r->last_write_seq;
 }
 
-/* Validates the membership change in a deserialized state. The requested
- * configuration must be valid, because the leader will later append it to the
- * log. */
+/* Returns true if r->change, which was just deserialized, is valid. That field
+ * holds the configuration that a client has asked for. The leader will later
+ * append it to the log, so it must be checked now. */
 static bool change_is_valid(const struct raft *r)
 {
     const struct raft_config *wanted = &r->change.wanted;

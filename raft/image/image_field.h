@@ -2,12 +2,12 @@
  *
  * image_field.h - helpers that each serialize one field of a server's state.
  *
- * The whole serialized state is called an image. Each helper writes its field,
- * reads it, or only counts its size, depending on the mode in struct image.
+ * The whole serialized state is called an image. Each helper can write its
+ * field, read it back, or only count its size.
  *
- * The model checker needs two states that behave the same to have the same
- * image. Some helpers can therefore write a standard value in place of the real
- * one (image_normalize.c). */
+ * The model checker compares images to avoid exploring a state twice. For the
+ * checker, some helpers hide differences that cannot affect behavior. For
+ * example, they write an unused timer as 0 (image_normalize.c). */
 #ifndef RAFT_IMAGE_FIELD_H
 #define RAFT_IMAGE_FIELD_H
 
@@ -17,17 +17,18 @@
 enum image_mode { MEASURE, WRITE, READ };
 enum { IMAGE_VERSION = 2 };
 
-/* The parameters for normalizing a server's state while serializing it.
- * Normalizing gives the same bytes to states that behave the same. */
+/* Tells the serializer how to hide irrelevant details of a server's state, such
+ * as the number of past disk writes. The model checker can then recognize a
+ * state that it has already explored by comparing bytes. */
 struct image_normalization {
-    /* renamed[id] is the id to write in place of server `id`; NULL keeps the
-     * ids. The model checker renumbers servers to recognize states that are the
-     * same except for server ids. */
+    /* Server `id` is serialized as renamed[id]; NULL keeps the real ids. By
+     * swapping ids, the model checker can treat "S1 leads S2" and "S2 leads S1"
+     * as one state. */
     const raft_server_id *renamed;
     size_t renamed_count;
-    /* The sequence number of the last completed disk write. Sequence numbers
-     * are serialized relative to this one, so that the bytes do not depend on
-     * how many writes the server has done in the past. */
+    /* The sequence number of the last completed disk write. It is subtracted
+     * from each sequence number that is serialized. Otherwise the number of
+     * past writes would make identical states look different. */
     raft_write_seq persisted;
 };
 
@@ -40,8 +41,9 @@ struct image {
     size_t limit;        /* the input's length in bytes, in READ mode */
     size_t offset;
     bool bad; /* true once the input has proved invalid */
-    /* If true, the serialized log omits the commands of older entries and
-     * shortens the other commands, to save space. */
+    /* If true, saves space by leaving out most command data. Only the last
+     * RAFT_IMAGE_BRIEF_ENTRIES log entries keep their commands, each cut to
+     * RAFT_IMAGE_BRIEF_BYTES. */
     bool brief;
     /* Set only for the model checker, which needs equivalent states to be
      * serialized to the same bytes. If NULL, the exact state is serialized. */
@@ -102,11 +104,11 @@ static inline void flag(struct image *im, bool *value)
     *value = bounded(im, *value ? 1 : 0, 1) == 1;
 }
 
-/* ---- Helpers that let equivalent states serialize to the same bytes ------ */
+/* ---- Helpers that hide irrelevant details from the model checker --------- */
 
-/* Serializes or deserializes a 64-bit field. When serializing for the model
- * checker, writes `normalized` in place of *value. The caller chooses
- * `normalized` so that equivalent states get the same bytes. */
+/* Serializes or deserializes a 64-bit field. For the model checker, writes
+ * `normalized` in place of *value. Use this to hide a difference that cannot
+ * affect the server's behavior. */
 static inline void u64_normalized(struct image *im, uint64_t *value,
                                   uint64_t normalized)
 {
@@ -127,10 +129,10 @@ static inline void server_id(struct image *im, raft_server_id *id)
     u64_normalized(im, id, renamed(im->normalization, *id));
 }
 
-/* Serializes or deserializes the sequence number of a disk write. The model
- * checker must not distinguish states by how many writes they have done in the
- * past. For the model checker, completed writes are therefore all stored as 0,
- * and pending writes as 1, 2, and so on. */
+/* Serializes or deserializes the sequence number of a disk write. For the model
+ * checker, every completed write is stored as 0, and the pending writes as 1,
+ * 2, and so on. The number of past writes then cannot make two states look
+ * different. */
 static inline void write_seq(struct image *im, raft_write_seq *seq)
 {
     const raft_write_seq done =
@@ -157,13 +159,13 @@ static inline void u32_if(struct image *im, uint32_t *value, bool matters)
 
 /* Decides in which order to serialize a configuration's members:
  * config->members[order[0]] comes first, and so on. Normally the order is
- * unchanged. If the model checker renumbers the servers, the members are sorted
- * by their new ids. */
+ * unchanged. For the model checker, the members are sorted by their serialized
+ * ids. */
 void raft_image_order(const struct image *im, const struct raft_config *config,
                       size_t order[RAFT_MAX_SLOTS]);
 
-/* Measures, writes or reads every field of struct raft, according to
- * im->mode. */
+/* Serializes or deserializes every field of struct raft, or only counts the
+ * bytes needed. im->mode chooses which. */
 void raft_image_fields(struct image *im, struct raft *r);
 
 /* Returns true if a deserialized server state satisfies the invariants that

@@ -10,12 +10,12 @@
 #include "raft/image/image_field.h"
 #include "raft/internal.h"
 
-/* Fills `order` with the slots of a configuration's members, in the order in
- * which they are serialized. Normally that is the configuration's own order.
+/* Fills `order` with the indexes of config->members[], in the order in which to
+ * serialize them. Normally that is 0, 1, 2, and so on.
  *
- * When the state is being normalized, the servers may get new ids. The members
- * are then sorted by their new ids, so that equivalent states get the same
- * bytes. */
+ * The model checker compares states by their bytes, and may swap server ids
+ * first. For the checker, the members are sorted by their new ids, so that
+ * their original order makes no difference. */
 void raft_image_order(const struct image *im, const struct raft_config *config,
                       size_t order[RAFT_MAX_SLOTS])
 {

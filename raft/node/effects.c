@@ -175,10 +175,9 @@ static int carry_out(struct raft_node *node)
     return 0;
 }
 
-/* Applies one batch of committed entries, and reports that to raft_step().
- * raft_step() may then answer waiting reads and return another batch. That
- * batch is left for the next call of this function, so that the server can send
- * heartbeats in between. */
+/* Applies one batch of committed entries, and reports the progress to
+ * raft_step(). If more entries are committed, they wait for the next call, so
+ * that the server can send heartbeats in between. */
 int node_apply_batch(struct raft_node *node)
 {
     const struct raft_machine *machine = &node->parts.machine;

@@ -29,9 +29,10 @@ void raft_held_free(struct raft_held *held);
  * loss. */
 void raft_held_add(struct raft_held *held, const struct raft_message *message);
 
-/* Sends and removes each message whose disk write has completed, oldest first.
- * `persisted` is the sequence number of the last completed write. The remaining
- * messages keep their order. */
+/* Each message in the queue is waiting for some disk write. This function sends
+ * and dequeues those whose write has completed, oldest first. `persisted` is
+ * the sequence number of the last completed write. The remaining messages keep
+ * their order. */
 void raft_held_release(struct raft_held *held, raft_write_seq persisted,
                        void (*send)(void *self,
                                     const struct raft_message *message),

@@ -24,12 +24,12 @@ bool raft_node_disk_hangs(const struct raft_node *node)
 }
 
 /* Returns true if this leader should transfer leadership because its disk
- * hangs.
+ * hangs. A transfer helps only if the followers can manage without this server,
+ * so two things must hold:
  *
- * A transfer helps only if the followers can work without this server. A
- * majority must be responding, not counting this server. The followers' disks
- * must also work. We see that they work when commit_index passes our own
- * durable_index, because only the followers can have stored those entries. */
+ * - The responding followers form a majority on their own.
+ * - Their disks work. The evidence is a committed entry that is not on our own
+ *   disk (commit_index > durable_index). */
 static bool should_transfer_leadership(const struct raft_node *node,
                                        const struct raft_status *status)
 {
@@ -52,8 +52,9 @@ enum raft_error node_watch_disk(struct raft_node *node, uint32_t ticks)
     if (!raft_node_disk_hangs(node)) {
         node->next_try_ticks = 0;
     }
-    /* If the whole process was paused, many ticks arrive at once, which could
-     * make a healthy disk look hung. So add at most one election timeout. */
+    /* Add at most one election timeout to the time spent waiting for the disk.
+     * After the whole process was paused, many ticks arrive at once, and they
+     * could make a healthy disk look hung. */
     node->disk_ticks += raft_min(ticks, node->time_out_ticks);
     if (!should_transfer_leadership(node, &status)) {
         return RAFT_OK;

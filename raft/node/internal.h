@@ -22,47 +22,46 @@ struct raft_node {
      * catch up with the state in memory, so raft_step() must not be called
      * again. */
     bool disk_failed;
-    /* True if this server checks whether its disk hangs. Copied from
-     * options.check_quorum. */
+    /* True if this server checks whether its disk hangs. The check has no
+     * option of its own: options.check_quorum turns it on. */
     bool watches_disk;
     /* The ticks since the disk last completed a write, counted only while log
      * entries are waiting to be written. */
     uint64_t disk_ticks;
-    /* A leader with a hung disk tries to transfer leadership again when
-     * disk_ticks reaches this value. */
+    /* A leader whose disk hangs tries to hand over its leadership. To space out
+     * the attempts, the next one waits until disk_ticks reaches this value. */
     uint64_t next_try_ticks;
     uint64_t time_out_ticks; /* the maximum election timeout, in ticks */
     struct raft_held held;   /* messages waiting for a disk write */
     raft_index apply_next; /* The index of the next committed entry to apply. */
-    /* The index of the last entry in the batch being applied. If it is less
-     * than apply_next, nothing is left to apply. */
+    /* The index of the last committed entry that raft_step() has told us to
+     * apply. The entries from apply_next to apply_last are still waiting. */
     raft_index apply_last;
-    /* The `out` argument for machine.apply(). The state machine logs in it
-     * which rules from rules.h it used, such as the rule to skip a duplicate
-     * command. node_step() adds that log to the next raft_step()'s output, for
-     * metrics and traces. */
+    /* The `out` argument for machine.apply(), used only for metrics and traces.
+     * Here the state machine records the rules (rules.h) that it follows, such
+     * as skipping a duplicate command. node_step() moves these records into
+     * `out`. */
     struct raft_effects applied;
     struct raft_rule_count rule_counts[RAFT_RULE_COUNT];
 };
 
-/* Passes one input to raft_step(), and returns its result. The writes and
- * messages that raft_step() asks for are left in node->out, and are not carried
- * out yet. Also updates node->rule_counts, and calls the tracing callback, if
- * any. */
+/* Passes one input to raft_step(), and returns its result. Updates the
+ * statistics and calls the tracing callback, if any. The requested disk writes
+ * and messages are only stored in node->out; node_finish() carries them out. */
 enum raft_error node_step(struct raft_node *node, const struct raft_input *in);
 /* Carries out the actions that the latest raft_step() asked for, and applies
  * one batch of committed entries. `error` is the result of that raft_step().
  * Returns RAFT_EDISK if a disk write could not be queued, and otherwise
  * `error`. */
 enum raft_error node_finish(struct raft_node *node, enum raft_error error);
-/* Applies the current batch of committed entries, and reports that to
- * raft_step(). Returns 0, or -1 if a resulting disk write could not be
- * queued. */
+/* Applies the current batch of committed entries, and reports the progress to
+ * raft_step(). Like any call of raft_step(), that one may request a disk write.
+ * Returns -1 if the write could not be queued, and otherwise 0. */
 int node_apply_batch(struct raft_node *node);
 
-/* Advances the hung-disk timer by `ticks`, and starts a leadership transfer if
- * this leader's disk is hung. Returns RAFT_OK, or RAFT_EDISK if a write could
- * not be queued. */
+/* Adds `ticks` to the time spent waiting for the disk. A leader that has waited
+ * too long starts a leadership transfer. Returns RAFT_OK, or RAFT_EDISK if
+ * raft_step() then requests a disk write that cannot be queued. */
 enum raft_error node_watch_disk(struct raft_node *node, uint32_t ticks);
 
 #endif

@@ -19,8 +19,7 @@ struct raft_machine {
      * Return true once the entry is applied, or false to be called again later
      * with the same entry. There is no way to report an error.
      *
-     * `out` is only for tracing: pass it to rule() or rule_if()
-     * (rule_events.h), or ignore it. */
+     * You may ignore `out`. It is only for tracing (rule_events.h). */
     bool (*apply)(void *self, raft_index index, const struct raft_entry *entry,
                   struct raft_effects *out);
     /* Replaces the state machine's whole state with a snapshot from the leader.

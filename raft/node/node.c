@@ -18,8 +18,8 @@ struct raft_node *raft_node_create(const struct raft_settings *settings,
         return NULL;
     }
     node->parts = *parts;
-    /* Start with nothing to apply: apply_next is greater than apply_last
-     * (0). */
+    /* The entries to apply are apply_next to apply_last. Start with the empty
+     * range 1 to 0. */
     node->apply_next = 1;
     node->watches_disk = settings->options.check_quorum;
     node->time_out_ticks = settings->election_ticks_max;
@@ -121,8 +121,8 @@ enum raft_error raft_node_propose(struct raft_node *node,
     const enum raft_error error = node_step(node, &in);
 
     if (error == RAFT_OK && count > 0) {
-        /* The count can be higher if a membership change was in progress, and
-         * appended its next configuration in the same raft_step(). */
+        /* raft_step() may have appended more than our `count` commands: a
+         * membership change can add a configuration entry after them. */
         raft_assert(node->out.append.count >= count);
         *first_index = node->out.append.first_index;
         *term = node->out.append.entries[0].term;

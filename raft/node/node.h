@@ -3,10 +3,10 @@
  * node.h - the node drives the Raft core: it passes each input to raft_step()
  * and carries out the resulting effects in order.
  *
- * The program supplies storage, a network transport, a state machine and a
- * snapshot store (storage.h, transport.h, machine.h, snapshots.h), and runs an
- * event loop around the node. In this outline, the program's own functions are
- * in capitals:
+ * The node does no I/O itself. Your program supplies storage, a network
+ * transport, a state machine and a snapshot store (storage.h, transport.h,
+ * machine.h, snapshots.h). It also runs an event loop like this one, where the
+ * functions in capitals are yours:
  *
  *     struct raft_node *node = raft_node_create(&settings, &parts);
  *
@@ -21,15 +21,16 @@
  *         if (TAKE_COMMANDS(&entries, &count) &&
  *             raft_node_propose(node, entries, count, &index, &term) ==
  *                 RAFT_OK) {
- *             REMEMBER(index, term); // machine.apply() reveals the outcome
+ *             REMEMBER(index, term); // reply when this index is applied
  *         }
  *         raft_node_apply_more(node);
  *         START_WRITING(); // write everything queued, as one batch
  *     }
  *
- * The real server's loop is in net/replica/event_loop.c, and the simulator runs
- * the same node. The node does no I/O itself. Only one thread may use a node,
- * and the program's callbacks must not pass it another input. Arguments are
+ * For a real loop, see net/replica/event_loop.c.
+ *
+ * Only one thread may use a node. The node is not reentrant: your callbacks
+ * must not call raft_node_propose() or any other input function. Arguments are
  * borrowed only for the call, unless noted otherwise. */
 #ifndef RAFT_NODE_NODE_H
 #define RAFT_NODE_NODE_H
@@ -70,13 +71,12 @@ struct raft_node *raft_node_create(const struct raft_settings *settings,
 /* Frees the node, including its Raft state and log. Accepts NULL. */
 void raft_node_destroy(struct raft_node *node);
 
-/* Starts the server from the state loaded from disk. Call this before giving
- * the node any other input.
- *
- * Like the other input functions below, this calls raft_step(), carries out the
- * resulting writes and messages, and returns raft_step()'s result. If a disk
- * write could not be queued, it returns RAFT_EDISK, and the node must be
- * destroyed. */
+/* The input functions below each call raft_step(), carry out the resulting
+ * writes and messages, and return raft_step()'s result. They return RAFT_EDISK
+ * if a disk write could not be queued. The node must then be destroyed. */
+
+/* Starts the node from the state loaded from disk. Call this before giving the
+ * node any other input. */
 enum raft_error raft_node_start(struct raft_node *node,
                                 const struct raft_start *start);
 /* Advances the node's clock by `ticks`, which may fire election and heartbeat
@@ -90,8 +90,11 @@ enum raft_error raft_node_receive(struct raft_node *node,
 enum raft_error raft_node_persisted(struct raft_node *node, raft_write_seq seq);
 /* Requests a linearizable read (section 8). The callback
  * machine.read_answered() later receives the same read_id, and says whether the
- * state machine may be read. `level` chooses how the leader confirms its
- * leadership: always with heartbeats, or with its lease if it has one. */
+ * state machine may be read.
+ *
+ * With RAFT_READ_CONSISTENT, the leader first confirms its leadership with
+ * heartbeats. With RAFT_READ_LEASE, it skips them while it knows that no other
+ * leader can be elected. */
 enum raft_error raft_node_read(struct raft_node *node, uint64_t read_id,
                                enum raft_read_level level);
 /* Starts a leadership transfer to server `to`. If `to` is RAFT_NO_SERVER, the
@@ -110,9 +113,8 @@ enum raft_error raft_node_change(struct raft_node *node,
 /* Reports that a snapshot of this server's state machine is durable, so that
  * the log can be compacted (section 7).
  *
- * To take a snapshot, first get its metadata from
- * raft_snapshot_now(raft_node_core(node), ...). Save the metadata together with
- * the state machine's state. Both must be from the same moment. */
+ * Get the metadata for `snapshot` from raft_snapshot_now(), at the moment when
+ * you capture the state machine's state. Save the two together. */
 enum raft_error raft_node_snapshot_taken(struct raft_node *node,
                                          const struct raft_snapshot *snapshot);
 /* Reports that the snapshot received from the leader is durable and that the
@@ -128,8 +130,9 @@ enum raft_error raft_node_snapshot_failed(struct raft_node *node);
  * this function returns true, keep calling raft_node_apply_more() between other
  * work. */
 bool raft_node_has_more(const struct raft_node *node);
-/* Applies the next batch of committed entries, if there is one. Returns
- * RAFT_OK, or RAFT_EDISK if a write could not be queued. */
+/* Applies the next batch of committed entries, if there is one. Reporting this
+ * progress to raft_step() may cause a disk write. Returns RAFT_EDISK if that
+ * write could not be queued, and otherwise RAFT_OK. */
 enum raft_error raft_node_apply_more(struct raft_node *node);
 
 /* Proposes a batch of commands. On RAFT_OK they occupy consecutive log indexes
@@ -156,16 +159,18 @@ const struct raft_config *raft_node_config(const struct raft_node *node);
  * The node keeps ownership of it. */
 const struct raft *raft_node_core(const struct raft_node *node);
 
-/* Usage statistics for one of the Raft rules listed in rules.h. A rule is
- * either an action or a condition. `taken` counts how often the action ran, or
- * the condition was true. `declined` counts how often the condition was
- * false. */
+/* Counts how often this server has used one of the Raft rules in rules.h.
+ *
+ * Some rules test a condition, such as "is the candidate's log up to date?".
+ * `taken` counts the true results, and `declined` the false ones. For a rule
+ * with no condition, `taken` counts every use. */
 struct raft_rule_count {
     uint64_t taken;
     uint64_t declined;
 };
-/* Returns this server's usage statistics for one of the rules in rules.h. The
- * node owns the counters, and keeps updating them. */
+/* Returns how often this server has used one rule of the Raft algorithm, such
+ * as a step of Figure 2 (see rules.h). The node owns the counters, and keeps
+ * updating them. */
 const struct raft_rule_count *raft_node_rule_count(const struct raft_node *node,
                                                    enum raft_rule rule);
 

@@ -28,9 +28,11 @@ struct raft_snapshots {
      * during the call, so copy it. Chunks arrive in order; a chunk at offset 0
      * starts a new snapshot.
      *
-     * After the last chunk, make the snapshot durable and verify it. Then load
-     * it into a separate copy of the state, while the old state stays in use.
-     * Finally, call raft_node_snapshot_stored(). */
+     * After the last chunk:
+     *
+     * 1. Make the snapshot durable, and verify it.
+     * 2. Load it into memory, but do not change the live state machine yet.
+     * 3. Call raft_node_snapshot_stored(). */
     void (*store)(void *self, const struct raft_install_snapshot *chunk);
 };
 
