@@ -20,7 +20,8 @@ bool guard_is_intact(const char *buffer, size_t capacity)
 {
     const unsigned char *const guard = (const unsigned char *)buffer + capacity;
 
-    /* Check the first guard byte, and then that all guard bytes are equal. */
+    /* Every byte after the buffer must still be GUARD_VALUE. Check the first
+     * byte directly. memcmp() then compares each byte with the next. */
     return guard[0] == GUARD_VALUE &&
            memcmp(guard, guard + 1, GUARD_BYTES - 1) == 0;
 }

@@ -16,7 +16,8 @@ enum { GUARD_BYTES = 1024 };
  * capacity + GUARD_BYTES bytes. */
 void guard_prepare(char *buffer, size_t capacity);
 
-/* Returns true if no guard byte has changed since guard_prepare(). */
+/* Returns true if `buffer` has not overflowed, meaning that the bytes after it
+ * are still as guard_prepare() set them. */
 bool guard_is_intact(const char *buffer, size_t capacity);
 
 #endif

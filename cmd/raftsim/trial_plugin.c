@@ -3,14 +3,12 @@
  * trial_plugin.c - runs a user's state machine in every simulated server, and
  * checks that it is deterministic.
  *
- * The simulator's own commands mean nothing to that state machine. Each command
- * is therefore replaced with a write that the user's write() callback
+ * The simulator's clients send key-value writes, which the user's state machine
+ * would not understand. So each write is replaced with one that the user's code
  * generates.
  *
- * Before any server applies a write, three extra copies of the state machine,
- * outside the cluster, apply it. Two copies only apply writes: if they
- * disagree, apply() is not deterministic. The third copy also serves reads: if
- * it alone disagrees, reading modifies the state. */
+ * The servers' results are compared with those of reference copies of the state
+ * machine, which run outside the cluster. */
 #include "cmd/raftsim/trial_plugin.h"
 
 #include <stdlib.h>
@@ -25,10 +23,12 @@
 
 typedef unsigned long long ull;
 
-/* Each server has a copy of the user's state machine, and these are the array
- * indexes of three more copies. The servers' outputs are compared with theirs.
- * COPY_FIRST and COPY_SECOND only apply writes. COPY_READ also serves a read
- * after each log entry. */
+/* Besides one copy of the user's state machine per server, there are three
+ * reference copies. They apply each write before any server does.
+ *
+ * COPY_FIRST and COPY_SECOND are treated alike, so if they disagree, apply() is
+ * not deterministic. COPY_READ is also read after each entry. If it alone
+ * disagrees, reading modifies the state. */
 enum { COPY_FIRST = CLUSTER_MAX_SERVERS, COPY_SECOND, COPY_READ, COPY_COUNT };
 /* The user's three callbacks whose output is compared between servers: apply(),
  * read() and wrong(). The last of these checks the user's invariants. */
@@ -36,8 +36,8 @@ enum { OUTPUT_APPLY, OUTPUT_READ, OUTPUT_WRONG, OUTPUT_COUNT };
 
 struct output {
     uint64_t hash;
-    /* The first bytes of the callback's output, for messages. Special
-     * characters are escaped, so that the text can be written into a scenario
+    /* The start of the text that the user's code returned, for error messages.
+     * Special characters are escaped, so that the text can go into a scenario
      * file. */
     char text[72];
 };
@@ -47,9 +47,9 @@ struct bytes {
     size_t count;
 };
 
-/* The test data for one log index. It consists of a generated write, and the
- * outputs that are expected after applying it. If a snapshot was taken at this
- * index, it is stored here too. */
+/* The test data for one log index: the write to apply, and the results that
+ * every server must then get. Also holds the snapshot taken at this index, if
+ * any. */
 struct step {
     uint64_t random;
     /* The encoded write, or empty if this log entry is not a client write. */
@@ -63,21 +63,20 @@ struct plugin_state {
     struct copy {
         struct machine_adapter state;
         struct server_machine machine;
-        /* If this copy of the state machine was loaded from a snapshot, the
-         * snapshot's last index. Otherwise 0. */
+        /* The last index of the snapshot that this state machine has loaded, or
+         * 0 if it has loaded none. */
         raft_index loaded;
         /* The buffer in which each write is passed to the user's apply(). */
         uint8_t
             command_buffer[MACHINE_COMMAND_HEADER_BYTES + TRIAL_WRITE_BYTES];
     } copies[COPY_COUNT];
-    /* steps[i - 1] holds the write and the expected outputs for log index i. */
+    /* The test data for log index i is in steps[i - 1]. */
     struct step *steps;
     size_t step_count, step_capacity;
     uint64_t time_us;
-    /* A snapshot is taken in two steps: hold() captures the state, and save()
-     * writes it out. This is the captured state that awaits save(), or NULL.
-     * The plugin calls save() as late as possible, to check that client writes
-     * in between do not alter the snapshot. */
+    /* The state that was captured for a snapshot but is not saved yet, or NULL.
+     * Saving is delayed as long as possible, to check that later writes do not
+     * alter the snapshot. */
     void *held;
     raft_index held_index;
     /* A copy of the user's state struct, used to check that a read-only
@@ -88,7 +87,9 @@ struct plugin_state {
 };
 
 static const struct trial *current_trial;
-static int first_rand; /* the first value of rand() after srand(1) */
+/* The first value that rand() returns after srand(1). It is used to detect a
+ * state machine that calls rand(). */
+static int first_rand;
 
 static uint64_t hash_of(uint64_t seed, const void *bytes, size_t count)
 {
@@ -146,7 +147,7 @@ static void apply_guarded(void *state, const struct replica_write *write,
  * detect an overflow of its result buffer. */
 static struct replica_machine guarded_machine;
 
-/* ---- Copies of the state machine ----------------------------------------- */
+/* ---- Creating and accessing replicas of the user's state machine --------- */
 
 static struct plugin_state *plugin_state_of(struct cluster *cluster)
 {
@@ -196,9 +197,8 @@ static const void *begin_read_only_call(struct plugin_state *plugin_state,
     struct machine_adapter *state = &copy_at(plugin_state, copy_index)->state;
     const void *user_state = machine_adapter_read(state);
 
-    /* machine_adapter_read() is needed only to get the pointer, but it also
-     * takes a read lock. The simulator has only one thread, so release the lock
-     * at once. */
+    /* machine_adapter_read() has locked the state. The simulator has only one
+     * thread, so user_state is safe to use without the lock. */
     machine_adapter_read_end(state);
     memcpy(plugin_state->before, user_state,
            check_unchanged ? current_trial->machine->state_bytes : 0);
@@ -259,17 +259,17 @@ static void compare_output(struct plugin_state *plugin_state, size_t copy_index,
     }
 }
 
-/* Calls the user's read() and the user's invariant check on one copy of the
- * state machine. Reports a violation if an invariant is broken, or if an output
- * differs from that of the other copies. */
+/* Calls the user's read() and invariant check on one replica of the state
+ * machine. Reports a violation if an invariant is broken, or if the replicas
+ * give different results at log index `index`. */
 static void check_reads(struct plugin_state *plugin_state, size_t copy_index,
                         raft_index index)
 {
     const uint64_t random =
         hash_of(plugin_state->steps[index - 1].random, NULL, 0);
-    /* To check that a callback does not modify the state, the whole state
-     * struct must be copied. That is slow for a large struct, so the larger it
-     * is, the fewer calls are checked. */
+    /* Reading must not modify the state, but checking that means copying the
+     * whole state. To save time on a large state, check only a random sample of
+     * the reads. */
     const bool check_unchanged =
         (random >> 40) % (1 + current_trial->machine->state_bytes / 2048) == 0;
     char answers[2][REPLICA_ANSWER_BYTES + GUARD_BYTES];
@@ -332,8 +332,8 @@ static void apply(struct plugin_state *plugin_state, size_t copy_index,
     struct server_reply reply = {0};
 
     memcpy(command_buffer, command->at, command->count);
-    /* Restart the sequence of rand(). If the next rand() below does not return
-     * the sequence's first value, apply() must have called rand(). */
+    /* Detect whether apply() calls rand(). After this reset, the next rand()
+     * returns first_rand, unless apply() has already consumed that value. */
     srand(1); /* NOLINT */
     plugin_state->running_callback = "apply()";
     (void)machine->apply(machine->self, index, &entry, &out, &applied, &reply);
@@ -355,14 +355,14 @@ static void apply(struct plugin_state *plugin_state, size_t copy_index,
                    output_of(reply.bytes, reply.byte_count));
 }
 
-/* Appends an element for the next log index to plugin_state->steps. For a
- * client write, the user's write() generates the contents from `random`, and
- * `time_us` is the timestamp. For any other log entry, such as a no-op, pass 0
- * as `random`. */
+/* Creates the test data for the next log index. For a client write, passes
+ * `random` to the user's write generator, and stamps the result with `time_us`.
+ * If `random` is 0, the entry contains no write, as for a no-op. */
 static void add_step_at(struct plugin_state *plugin_state, uint64_t random,
                         uint64_t time_us)
 {
-    /* The extra byte lets write() terminate the longest write with a NUL. */
+    /* The extra byte is for a terminating NUL, in case the user's code calls
+     * sprintf(). */
     enum { CAPACITY = TRIAL_WRITE_BYTES + 1 };
 
     plugin_state->steps =
@@ -394,8 +394,9 @@ static void add_step_at(struct plugin_state *plugin_state, uint64_t random,
     }
 }
 
-/* Generates the write for the next log index. Its timestamp is up to about four
- * minutes after the previous write's, chosen at random. */
+/* Creates the test data for the next log index. Each write carries a timestamp,
+ * which serves as the state machine's clock. Time advances by a random amount
+ * between writes, always less than five minutes. */
 static void add_step(struct plugin_state *plugin_state, uint64_t random)
 {
     if (random != 0) {
@@ -492,9 +493,9 @@ static void on_saved(struct cluster_server *server, raft_index index)
     plugin_state->held = copy->machine.hold(copy->machine.self);
     plugin_state->held_index = index;
     /* Check that taking the snapshot has not modified the state. Skip the check
-     * if the user supplies the optional hold() callback. That callback keeps
-     * the current data alive for the snapshot, so it may rightly change a
-     * reference count. */
+     * if the user supplies hold(), which may legitimately change it. For
+     * example, hold() may increment a reference count to share data with the
+     * snapshot. */
     end_read_only_call(plugin_state, user_state,
                        current_trial->machine->hold == NULL);
     if (plugin_state->held == NULL) {
@@ -596,10 +597,10 @@ struct machine_plugin *trial_plugin_init(const struct trial *trial)
 
 enum { MINUTE = 60, HOUR = 60 * MINUTE, DAY = 24 * HOUR };
 
-/* Returns the next smaller age to test, in seconds. Timeouts are usually a
- * whole number of days, hours or minutes, so the ages count down in days until
- * 2 days, then in hours until 2 hours, then in minutes until 2 minutes, and
- * then in seconds. */
+/* Steps through the timeouts that a state machine is likely to use, from
+ * longest to shortest. Given one in seconds, returns the next. The step is a
+ * day down to 2 days, an hour down to 2 hours, a minute down to 2 minutes, and
+ * then a second. */
 static int next_age(int age)
 {
     if (age > 2 * DAY) {
@@ -611,9 +612,10 @@ static int next_age(int age)
     return age > 2 * MINUTE ? age - MINUTE : age - 1;
 }
 
-/* Calls the user's read() 100 times, and mixes the results into `hash`. The
- * hash is compared between runs in different time zones, but read() is allowed
- * to print local times. So the time zone is first set to UTC. */
+/* Calls the user's read() 100 times, and mixes the results into `hash`.
+ *
+ * Only apply() must be independent of the time zone; read() may print local
+ * times. Switch to UTC first, so that such output cannot fail the test. */
 static uint64_t hash_reads(struct plugin_state *plugin_state, uint64_t hash)
 {
     const void *user_state =

@@ -12,29 +12,31 @@
 #include "cmd/raftsim/cluster/machine_plugin.h"
 #include "cmd/raftsim/trial.h"
 
-/* Returns the simulator plugin that tests the state machine in `trial`. The
- * plugin is statically allocated, and `trial` must stay valid while it is used.
- * The caller must still set the plugin's clock check (fails_precheck), its
- * success message (verdict) and the program's name (program). */
+/* Returns the simulator plugin that tests a user's state machine, described by
+ * `trial`. The plugin is statically allocated, and `trial` must stay valid
+ * while it is used. The caller must still set these fields:
+ *   fails_precheck  a check to run before the simulations
+ *   verdict         the message to print if no test fails
+ *   program         the program's name */
 struct machine_plugin *trial_plugin_init(const struct trial *trial);
 
 struct trial_hashes {
-    /* A hash of the results of all apply() calls, and of the final read()
-     * calls. */
+    /* A hash of the state machine's answers: to every write, and to the queries
+     * that follow the last write. */
     uint64_t results;
     /* A hash of a snapshot that was taken after the last write. */
     uint64_t snapshot;
 };
 
 /* Applies about 2,600 generated writes to the user's state machine, without a
- * cluster, and returns hashes of the outcome. The caller runs this before and
- * after the time `last_write`. Different hashes reveal that the state machine
- * reads the real clock.
+ * cluster, and returns hashes of the outcome. Run it once before and once after
+ * the real clock reaches `last_write`. Different hashes reveal that the state
+ * machine reads the clock.
  *
- * A state machine might read the clock only to expire old data, say after 5
- * minutes. To catch that, the writes are backdated from `last_write` by many
- * round durations, up to a year. The write that is backdated by 5 minutes then
- * expires between the two runs.
+ * Suppose that the state machine uses the clock to expire data after 5 minutes.
+ * A write stamped 5 minutes before `last_write` is then alive in the first run,
+ * but expired in the second. The writes' timestamps cover common timeouts of up
+ * to a year in this way.
  *
  * The function leaks memory and changes the time zone. Call it only in a
  * process that is about to exit. */

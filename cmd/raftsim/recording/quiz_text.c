@@ -3,9 +3,11 @@
  * quiz_text.c - puts quiz questions and their answers into English, by filling
  * in sentence templates.
  *
- * In a template, '@' stands for the server that the question is about, and '*'
- * for the answer. In a question about "S1.match[S2]" or "S1.key[x]", '#' stands
- * for the text in the brackets. */
+ * A question asks for one field of a server. For example, "S1.match[S2]" asks
+ * for the matchIndex that S1 keeps for S2. The placeholders in a template are:
+ *   @  the server (S1)
+ *   #  the text in brackets (S2)
+ *   *  the answer */
 #include <string.h>
 
 #include "cmd/raftsim/recording/recording.h"
@@ -56,8 +58,8 @@ static const struct {
     const char *field;
     const char *answer;
     const char *says;
-    /* The sentence that states this answer as the solution. If NULL, the normal
-     * template from fields[] is used. */
+    /* The sentence to show when this answer is the correct one. NULL selects
+     * the usual sentence for the field. */
     const char *solution_text;
 } answers[] = {
     {"role", "leader", "a leader", NULL},
@@ -92,10 +94,10 @@ static bool is_field(const char *what, const char *field)
 }
 
 /* Returns the sentence template `text` with its placeholders filled in. `what`
- * names the server field that the quiz asks about, such as "S1.match[S2]".
- *
- * '@' becomes the server ("S1"), '#' becomes the text in brackets ("S2"), and
- * '*' becomes `answer`. */
+ * is the subject of the quiz question. If it is "S1.match[S2]", then:
+ *   @  becomes "S1"
+ *   #  becomes "S2"
+ *   *  becomes `answer` */
 static const char *fill_template(struct recording *recording, const char *text,
                                  const char *what, const char *answer)
 {

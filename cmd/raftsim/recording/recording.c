@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: MIT
  *
- * recording.c - plays a scenario, and records every event and state change for
- * later display.
- */
+ * recording.c - plays a scenario, and records every event and state change so
+ * that they can be displayed later. */
 #include "cmd/raftsim/recording/recording.h"
 
 #include <stdlib.h>
@@ -173,8 +172,8 @@ static bool is_spontaneous(const struct sim_event *step)
         const enum raft_rule rule = step->rules[i].rule;
 
         if (rule == ALL_2) {
-            /* The input was a message, because only an incoming message makes a
-             * server evaluate rule ALL_2 (compare the terms). */
+            /* A server compares terms (rule ALL_2) only when it receives a
+             * message. So this input was not a timeout or a client request. */
             return false;
         }
         if (step->rules[i].taken &&
@@ -225,9 +224,9 @@ record_state_if_changed(struct recording *recording, size_t server_index,
     return kept;
 }
 
-/* Returns true if the server had nothing to do for this input. Either it
- * evaluated no Raft rule, or it only found that its election timeout has not
- * elapsed. */
+/* Returns true if an input, such as a tick, gave the server nothing to do. At
+ * most, the server checked its election timer and found that it had not
+ * expired. */
 static bool is_idle(const struct sim_event *step)
 {
     if (step->rule_count == 1) {
@@ -322,9 +321,9 @@ static bool concerns_latest_write(struct recording *recording,
             : NULL;
 
     if (event != NULL && event->verb == SCENARIO_PUT) {
-        /* Copy the scenario's `put` line instead of pointing to it. The array
-         * of lines is replaced when the scenario grows, so a pointer could
-         * become outdated. */
+        /* Remember the latest write command (`put`). Keep a copy, because the
+         * array of commands may move when the user adds a command to the
+         * scenario. */
         recording->put = *event;
     }
     for (size_t i = 0;
@@ -464,9 +463,8 @@ void recording_advance(struct recording *recording, uint64_t ticks)
              * any commentary or headings after it. */
             line--;
         }
-        /* The caller may have raised this command's tick count by parsing its
-         * line again. Point the recorded event at the current version of the
-         * line. */
+        /* The caller may have edited the scenario, say from `run 5` to `run 8`,
+         * and parsed it again. Point to the newly parsed command. */
         last->event = line;
         recording->result =
             player_extend_run(recording->player, ticks, &recording->error);

@@ -51,8 +51,8 @@ struct recording_message {
  * leader. */
 struct leader_change {
     size_t event; /* the number of the scenario event, counted from 1 */
-    /* When the leadership changed, in ticks since the start of the scenario
-     * event. */
+    /* A scenario event such as `run 50` lasts many ticks. This is how many of
+     * them had passed when the leadership changed. */
     uint64_t ticks;
     size_t server_index;
     raft_term term;
@@ -91,8 +91,8 @@ struct recording {
     size_t question_count;
 
     /* The remaining fields are working state, used while recording. */
-    /* The voters in C_new of the latest membership change, or 0 if there has
-     * been no change. */
+    /* A bit mask of the voters in C_new, the target of the latest membership
+     * change. It is 0 until the first change. */
     server_set c_new;
     struct player *player;
     size_t event_capacity;
@@ -108,7 +108,8 @@ struct recording {
     /* The term that each server currently leads, or 0 if the server is not a
      * leader. */
     raft_term leader_terms[CLUSTER_MAX_SERVERS];
-    /* The `expect` line that gives the answer to the current quiz question. */
+    /* A scenario can ask the user to predict a value. This points to the later
+     * line that checks the value, such as `expect S1.commit=2`. */
     const struct scenario_event *awaited_expect;
     /* True if the last quiz question has no correct answer yet, because no
      * `expect` line follows it so far. */
@@ -128,9 +129,11 @@ struct recording {
  * the scenario succeeded. */
 struct recording *recording_create(const struct scenario *scenario);
 /* Keeps the simulation running for `ticks` more ticks, and records what
- * happens. The scenario must end with `run N delay=D`, which runs the cluster
- * for N ticks with message delay D. The extra ticks become part of that event.
- * Does nothing if the scenario has already failed. */
+ * happens. Does nothing if the scenario has already failed.
+ *
+ * The scenario's last command must have the form `run 20 delay=2` (run for 20
+ * ticks, with a message delay of 2). The extra ticks are recorded as part of
+ * that command. */
 void recording_advance(struct recording *recording, uint64_t ticks);
 /* Plays and records the lines that have been added to the scenario since it was
  * last played. */
@@ -156,13 +159,13 @@ const char *recording_log_text(struct recording *recording,
  * for any other role. */
 server_set recording_votes(const struct recording *recording,
                            const struct server_state *server);
-/* Returns the result of a client's request as text, such as "get x: 1". Returns
- * NULL if the request succeeded and is not a read. The servers' logs already
- * show its effect in that case. */
+/* Returns the result of a client's request as text, such as "get x: 1". Only
+ * reads and unsuccessful requests have a result worth showing. Returns NULL for
+ * all others. */
 const char *recording_result_text(struct recording *recording,
                                   const struct player_client_result *answer);
-/* Returns a message as text with its sender and receiver, such as "S1>S2 append
- * term=2 prev=1:1 ...". */
+/* Formats a message, starting with its sender and receiver. For example, an
+ * AppendEntries from S1 to S2 becomes "S1>S2 append term=2 ...". */
 const char *recording_routed_message_text(struct recording *recording,
                                           const struct raft_message *message);
 /* Returns a message as text without its sender and receiver, such as "append

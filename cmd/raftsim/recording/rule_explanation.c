@@ -246,10 +246,10 @@ static void explain_rule(const struct step_view *step_view, enum raft_rule rule,
     }
 }
 
-/* A Raft rule whose condition was false is normally hidden, because nothing
- * happened. The rules listed here are exceptions. When their condition is
- * false, the server refuses something unsafe, such as a vote or a commit, and
- * the user should see that. */
+/* Most of Raft's rules have the form "if X, do Y". When X is false, usually
+ * nothing happens, so there is nothing to show the user. For the rules listed
+ * here, a false X means that the server refused something, such as a vote or a
+ * commit. */
 bool rule_is_worth_showing(const struct raft_rule_event *event)
 {
     const enum raft_rule rule = event->rule;

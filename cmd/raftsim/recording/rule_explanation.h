@@ -8,14 +8,13 @@
 
 #include "cmd/raftsim/recording/recording.h"
 
-/* Returns true if the evaluation of a Raft rule should be shown to the user. A
- * rule whose condition held is always shown. Most rules whose condition was
- * false are not. */
+/* Returns true if the user should be told that a server checked one of Raft's
+ * rules. A rule that took effect is always shown. Otherwise, the rule is shown
+ * only if the server refused something, such as a vote. */
 bool rule_is_worth_showing(const struct raft_rule_event *event);
 
-/* Returns true for a Raft rule that applies nearly all the time, such as
- * choosing an election timeout. The text output names such a rule, but does not
- * explain it. */
+/* Returns true for a Raft rule that servers follow so often that explaining it
+ * would be noise. An example is choosing a random election timeout. */
 bool rule_is_routine(enum raft_rule rule);
 
 /* Explains why a Raft rule did or did not apply when a server handled the input

@@ -122,10 +122,12 @@ static size_t print_wrapped(FILE *out, size_t column, const char *text)
     return column;
 }
 
-/* Returns all servers that evaluated the same Raft rule as
- * event_summary->rules[i], with the same outcome. Returns the empty set if
- * rules[i] repeats an earlier element's rule and outcome, so that the caller
- * does not print them twice. */
+/* Groups servers for printing. Each element of event_summary->rules names a
+ * Raft rule and says whether it took effect. Returns the servers of all
+ * elements that agree with element `i` on both.
+ *
+ * Only a group's first element yields the servers, so that each group is
+ * printed once. Later elements yield the empty set. */
 static server_set servers_of(const struct event_summary *event_summary,
                              size_t i)
 {
@@ -144,9 +146,9 @@ static server_set servers_of(const struct event_summary *event_summary,
     return servers;
 }
 
-/* Prints which servers evaluated which Raft rules, as in "S1,S2 Fig2:AE.4". A
- * rule is named by its place in the paper. A trailing '-' means that the rule's
- * condition was false. */
+/* Prints which of Raft's rules each server checked. For example, "S1,S2
+ * Fig2:AE.4" means that S1 and S2 followed step 4 of AppendEntries in Figure 2.
+ * A trailing '-' marks a rule whose "if" condition was false. */
 static void print_rule_tags(FILE *out,
                             const struct event_summary *event_summary)
 {

@@ -11,9 +11,11 @@
 
 #include "cmd/raftsim/recording/recording.h"
 
-/* Prints a recorded scenario to `out` as plain text. If `describe_rules` is
- * true, each Raft rule's description is printed where the rule first appears.
- * Any memory that it needs is freed with the recording. Not thread-safe. */
+/* Prints a recorded scenario to `out` as plain text, including the Raft rules
+ * that the servers followed. If `describe_rules` is true, the first mention of
+ * a rule also explains it.
+ *
+ * Allocates memory that is freed with the recording. Not thread-safe. */
 void transcript_print(FILE *out, struct recording *recording,
                       bool describe_rules);
 

@@ -15,12 +15,12 @@
 #include "cmd/raftsim/cluster/sim_memory.h"
 
 #define NEVER UINT64_MAX
-/* A message must not arrive in the replay before it is sent. Until the message
- * is sent, this bit is set in the arrival's timestamp, which makes the arrival
- * sort after other events. */
+/* Events are replayed in timestamp order, but servers' clocks can disagree. A
+ * message may then seem to arrive before it was sent. Setting this top bit in
+ * the arrival's timestamp postpones the arrival until the send is replayed. */
 #define WAITS_FOR_SENDER (1ull << 63)
 
-/* The next event to be merged from one server's trace. */
+/* The earliest event in one server's trace that has not been replayed yet. */
 struct next_event {
     /* The event's time by the server's own clock, or NEVER if no event is
      * left. */
@@ -52,13 +52,12 @@ static void peek_next_event(struct next_event *next, struct traced_server *t)
     next->sent_us = receives ? t->record.sent_us : 0;
 }
 
-/* Returns the server whose next event is the earliest. Sets *time_us to that
- * event's time, or to NEVER if no event is left.
+/* Returns the server whose next event should be replayed first. Sets *time_us
+ * to that event's time, or to NEVER if no event is left.
  *
- * A message's arrival must wait until the sender's trace has been replayed past
- * the sending time. If a clock was set back, these times can be wrong, and
- * every server may end up waiting for another. The earliest arrival is then
- * chosen anyway. */
+ * The earliest event goes first, except that a message is not received before
+ * it is sent. If a clock was set back, every server may seem to be waiting for
+ * an unsent message. The earliest event then goes first anyway. */
 static size_t choose_next_server(const struct replay *replay,
                                  const struct next_event next[],
                                  uint64_t *time_us)
@@ -102,11 +101,9 @@ static void merge_traces(struct replay *replay)
         if (time_us == NEVER) {
             return;
         }
-        /* Advance the replay's time, now_us, to the event's timestamp. First
-         * clear WAITS_FOR_SENDER, a bit that serves only to order the events.
-         *
-         * now_us never goes backward. If the timestamp is earlier than now_us,
-         * assume that this server's clock is behind, and record the lag. */
+        /* Advance the replay's clock, now_us, to the event's time. If the event
+         * seems to lie in the past, assume that its server's clock is behind,
+         * and record by how much. */
         time_us &= ~WAITS_FOR_SENDER;
         now_us = time_us > now_us ? time_us : now_us;
         next[s].clock_lag_us = now_us - next[s].time_us;
@@ -120,10 +117,9 @@ static void merge_traces(struct replay *replay)
                             before.current_term != after.current_term};
         replay->passed[s]++;
         peek_next_event(&next[s], t);
-        /* Every trace ends with an artificial event that stops its server. The
-         * replay should end with the last real event, not with all servers
-         * stopping. So move the end of the replay here only if this server has
-         * another event to come. */
+        /* Each trace ends with an artificial event that stops its server.
+         * Extend the replay only for other events, so that it does not end with
+         * all servers stopping. */
         if (next[s].time_us != NEVER) {
             replay->event_count = replay->position;
         }

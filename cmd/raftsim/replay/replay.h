@@ -14,22 +14,22 @@
 
 enum { REPLAY_MAX_SERVERS = 9, REPLAY_MAX_IDS = 32, REPLAY_ERROR_BYTES = 512 };
 
-/* A position in a server's trace. Some positions are saved as checkpoints, to
- * which the replay can rewind. A checkpoint also includes the server's Raft
- * state at that position. */
+/* A position in a trace, which is the recorded sequence of one server's inputs.
+ * A position that also stores the server's Raft state is called a checkpoint.
+ * Checkpoints make it possible to rewind. */
 struct trace_position {
     size_t event; /* number of events replayed so far */
     /* The time of the last event by the server's clock, in microseconds since
      * 1970. */
     uint64_t time_us;
-    /* The trace file that holds the next record, as an index into
-     * traced_server.parts. */
+    /* A trace is split into several files. This is the index of the file that
+     * holds the next record. */
     size_t part;
     size_t offset; /* The byte offset of the next record in its trace file. */
     size_t block_count;
-    /* For a checkpoint, the server's serialized Raft state. The state is split
-     * into blocks, so that checkpoints can share the blocks that are equal.
-     * This array lists the blocks' ids in the table traced_server.images. */
+    /* The server's serialized Raft state, if it was saved at this position. The
+     * state is split into blocks, and equal blocks are stored only once, in
+     * traced_server.images. This array holds the ids of the blocks. */
     uint32_t *blocks;
 };
 
@@ -42,9 +42,9 @@ struct traced_server {
     struct raft *core;
     /* If false, the server is down, and `core` holds its last state. */
     bool running;
-    /* True if the last replayed event fed an input, such as a message or a
-     * tick, to the Raft code. The fields record.in and `out` below then hold
-     * that input and the resulting output. */
+    /* True if the last replayed event passed an input, such as a message or a
+     * tick, to the Raft code. If so, `record.in` is the input and `out` is the
+     * output. */
     bool stepped;
     struct raft_effects out;
     /* The last record read from the trace. A record holds either one input to
@@ -53,8 +53,8 @@ struct traced_server {
     struct trace_record record;
 
     const char *directory; /* the trace directory; owned by the caller */
-    /* Where to write an error message if the replay differs from the recorded
-     * run. All servers share one buffer, replay->difference. */
+    /* Points to the buffer for an error message, in case the replay differs
+     * from the recorded run. The buffer belongs to struct replay. */
     char *difference;
     /* The trace files, mapped into memory, oldest first. */
     struct trace_buffer *parts;
@@ -102,7 +102,8 @@ struct raft_status traced_server_status(const struct traced_server *t);
  * replay->servers[server]. */
 struct replay_step {
     uint8_t server;
-    /* True if the server starts, stops, or changes its role or term. */
+    /* True if this event starts or stops the server, or changes its role or
+     * term. */
     bool is_notable;
 };
 
@@ -110,22 +111,22 @@ struct replay {
     size_t server_count;
     /* Each server's state at the current position. */
     struct traced_server servers[REPLAY_MAX_SERVERS];
-    /* The real ids of the servers that are displayed as S1, S2 and so on.
-     * Servers that have a trace come first. Servers that are only mentioned in
-     * other servers' traces are added as they appear. */
+    /* The UI calls the servers S1, S2 and so on. ids[0] is the Raft server id
+     * of S1, ids[1] that of S2, and so on. The servers being replayed come
+     * first, followed by any others that they mention. */
     raft_server_id ids[REPLAY_MAX_IDS];
     size_t event_count;
     size_t position;
     /* The merged sequence of all servers' events. The first event is
      * order[1]. */
     struct replay_step *order;
-    /* For each server, how many of its events lie at or before the replay's
-     * current position. */
+    /* passed[s] counts the events of server s, up to and including the current
+     * event. */
     size_t passed[REPLAY_MAX_SERVERS];
-    /* An error message if a replayed server has diverged from its recorded run,
-     * or "" if none has. Only the first divergence is described. A server that
-     * diverges is skipped until the next full copy of its state in the
-     * trace. */
+    /* An error message about the first time that the replay differed from the
+     * recorded run, or "". The affected server is treated as down until its
+     * trace reaches a saved copy of its state. Every trace file begins with
+     * one. */
     char difference[REPLAY_ERROR_BYTES];
 };
 

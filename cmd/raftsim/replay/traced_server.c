@@ -142,10 +142,9 @@ struct raft_status traced_server_status(const struct traced_server *t)
 
 size_t traced_server_peek(struct traced_server *t)
 {
-    /* Find the next record that can be replayed, trying each trace file in
-     * turn. If the server is down, the replay needs a full copy of the server's
-     * state to continue. Every trace file begins with such a copy, so skip to
-     * the next file unless one comes next. */
+    /* Find the next record that can be replayed. A stopped server can resume
+     * only from a record that holds its complete state. Every trace file begins
+     * with that kind of record, so move on to the next file if necessary. */
     for (; t->at.part < t->part_count; t->at.part++, t->at.offset = 0) {
         const struct trace_buffer *part = &t->parts[t->at.part];
         const size_t used = trace_decode_record(part->bytes + t->at.offset,
@@ -167,9 +166,10 @@ static void step(struct traced_server *t)
     }
     (void)raft_step(t->core, &t->record.in, &t->out);
     if (trace_state_checksum(t->core) != t->record.state) {
-        /* The replayed state differs from the recorded state, so further inputs
-         * cannot be replayed correctly. Treat the server as down until the
-         * trace provides a full copy of its state. */
+        /* The replay has diverged from the recorded run, so later inputs would
+         * give wrong results. Treat the server as down. It resumes from the
+         * next saved copy of its state, such as the one that begins each trace
+         * file. */
         t->running = false;
         if (t->difference[0] == '\0') {
             snprintf(t->difference, REPLAY_ERROR_BYTES,

@@ -62,12 +62,12 @@ struct expect_condition {
 bool expect_parse(const char *word, size_t server_count,
                   struct expect_condition *condition, const char **problem);
 
-/* Writes a server's current value of the field that a condition tests, such as
- * `commit`, into `actual` as text. Returns false if the field has no value, as
- * on a server that is down.
+/* Looks up the value that a condition tests on one server. For the condition
+ * S1.commit=2, that is the server's commitIndex. Writes the value to `actual`
+ * as text. Returns false if there is no value, as on a server that is down.
  *
- * `last_read` is the result of the server's latest client read. It is needed
- * only for the field `read`. */
+ * `last_read` is the result of the server's latest client read. Only conditions
+ * such as S1.read=5 use it. */
 bool expect_actual(const struct cluster *cluster, size_t server_index,
                    const struct expect_condition *condition,
                    const char *last_read, char *actual, size_t actual_bytes);

@@ -18,10 +18,10 @@ enum { PARSE_MAX_TERMS = 64 };
 struct term_list {
     size_t count;
     raft_term terms[PARSE_MAX_TERMS];
-    /* The optional contents of each log entry in a list of terms. For
-     * "1,1:x=47,4", words[1] points to "x=47", and the other elements are NULL.
-     * The pointers lead into the parsed text, so the contents end at the next
-     * comma or NUL. */
+    /* words[i] is the text after the colon in list item i, or NULL if there is
+     * no colon. For example, the item "4:x=7" is a log entry of term 4 that
+     * writes x=7. The pointers lead into the parsed text, so each word ends at
+     * a comma or NUL. */
     const char *words[PARSE_MAX_TERMS];
 };
 
@@ -32,9 +32,9 @@ bool word_to_number(const char *word, uint64_t *number);
 /* Parses a range of numbers, such as "10..20". */
 bool word_to_range(const char *word, uint64_t *first, uint64_t *last);
 
-/* Parses "SESSION:NUMBER", which identifies a write within a client session.
- * SESSION is hexadecimal, as raftctl prints it. NUMBER is the write's sequence
- * number, or the word "begin", which yields 0. Leaves both outputs unchanged on
+/* Parses "SESSION:NUMBER", a client session id and a write's sequence number.
+ * SESSION is hexadecimal, as raftctl prints it. "SESSION:begin" asks to create
+ * the session, and sets *number to 0. Leaves both outputs unchanged on
  * failure. */
 bool word_to_session(const char *word, uint64_t *session, uint64_t *number);
 

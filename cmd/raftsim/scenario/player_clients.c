@@ -23,8 +23,8 @@ static void report_error(struct player *player, size_t server_index,
                                           .reason = no_response};
     char reason[100];
 
-    /* A disk failure stops the server, so the client gets no response. Any
-     * other error is a rejection. */
+    /* Tell the client that its request was rejected, and why. The exception is
+     * a disk failure, which stops the server before it can respond. */
     if (error != RAFT_EDISK) {
         answer.outcome = PLAYER_REJECTED;
         answer.reason = raft_error_text(error);
@@ -65,8 +65,9 @@ static enum player_result check_write(struct player *player, const char *word)
     return PLAYER_OK;
 }
 
-/* Parses one write of a `put` line, such as "x=1" or "7:1 x=1", starting at
- * argument *i. Leaves *i at the last argument that belongs to the write. */
+/* Parses one write of a `put` line, starting at argument *i. The write "x=1"
+ * takes one argument. "7:3 x=1", which is write 3 of client session 7, takes
+ * two. Leaves *i at the write's last argument. */
 static enum player_result parse_write(struct player *player, size_t *i,
                                       struct sim_put *write)
 {
@@ -161,9 +162,9 @@ enum player_result player_do_put(struct player *player)
 }
 
 /* Returns why the state machine rejected the committed write at `index`, or
- * NULL if it did not. Only a write that uses a client session (section 8) can
- * be rejected. A retry of a write that already took effect counts as a
- * success. */
+ * NULL if the write succeeded. The state machine checks a write's client
+ * session (section 8) only when applying it, so even a committed write can
+ * fail. Retrying a write that already took effect counts as a success. */
 static const char *rejection_reason(const struct player *player,
                                     raft_index index)
 {
@@ -183,12 +184,12 @@ static const char *rejection_reason(const struct player *player,
     return NULL;
 }
 
-/* Reports the result of a client's write, if the client can stop waiting.
- * Returns true if it reported a result.
+/* Reports the result of a client's write and returns true, or returns false if
+ * the write is still pending. It is pending until the server crashes or applies
+ * the entry at the write's log index.
  *
- * The client waits until the server applies the write's log index, or crashes.
- * The write is rejected if a different entry was committed at that index. The
- * outcome is unknown if the server has crashed or has compacted the entry. */
+ * If that entry is not the client's, the write is rejected. If the server has
+ * crashed or compacted the entry, the outcome is unknown. */
 static bool resolve_write(struct player *player,
                           const struct player_write *write)
 {

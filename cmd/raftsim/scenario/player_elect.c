@@ -54,10 +54,10 @@ static bool is_vote(const struct raft_message *message)
            message->type == RAFT_REQUEST_VOTE_RESULT;
 }
 
-/* Returns true if the message travels, in either direction, between the
- * candidate and a voter. The voters are the servers that the scenario lets vote
- * in this election. If `others` is true, matches messages between the candidate
- * and the remaining servers instead. */
+/* Returns true if the message travels between the candidate and a server of the
+ * selected group, in either direction. `others` selects the group:
+ *   false  the servers that the scenario lets take part in the election
+ *   true   all other servers */
 static bool is_between_candidate_and_voter(const struct election *election,
                                            const struct raft_message *message,
                                            bool others)
@@ -120,8 +120,8 @@ static void deliver_first(struct player *player, enum raft_message_type type,
     }
 }
 
-/* Delivers the new leader's first AppendEntries to each server in
- * election->voters, and then delivers their replies. */
+/* Delivers the new leader's first AppendEntries, and then the replies. Skips
+ * any server that the scenario excludes from the election. */
 static void exchange_heartbeats(struct player *player,
                                 const struct election *election)
 {
@@ -148,11 +148,11 @@ static void exchange_heartbeats(struct player *player,
 
 /* Drops messages in flight, so that an election goes as the scenario asks.
  *
- * If `votes_only` is true, drops the RequestVote messages that the candidate
- * has sent. This keeps it from winning before it reaches the requested term.
+ * If `votes_only` is true, drops the candidate's RequestVote messages. For
+ * example, `elect S1 term=3` must keep S1 from winning in terms 1 and 2.
  *
- * Otherwise drops all messages between the candidate and the servers that the
- * scenario excludes from the election. */
+ * If `votes_only` is false, drops all messages between the candidate and the
+ * servers that the scenario excludes from the election. */
 static void drop_messages(struct player *player,
                           const struct election *election, bool votes_only)
 {

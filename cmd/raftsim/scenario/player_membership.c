@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: MIT
  *
  * player_membership.c - the scenario commands for membership changes (section
- * 6) and snapshots (section 7). `change` requests a membership change.
- * `snapshot` makes a server take a snapshot. `publish` completes the writing of
- * a snapshot to disk, if the scenario controls the disk by hand. */
+ * 6) and snapshots (section 7).
+ *
+ * `change` requests a membership change. `snapshot` makes a server take a
+ * snapshot. A scenario can stall the snapshot's disk write, and complete it
+ * later with `publish`. */
 #include "cmd/raftsim/scenario/player_internal.h"
 
 /* ---- change -------------------------------------------------------------- */

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MIT
  *
- * player_servers.c - the scenario commands that control individual servers.
- * `crash` and `restart` stop and start them, `machine` and `apply` control when
- * they apply entries, and `clock` sets their clock speed. */
+ * player_servers.c - the scenario commands that control individual servers:
+ *   crash, restart  stop and start a server
+ *   machine, apply  control when a server applies committed entries
+ *   clock           sets the speed of a server's clock */
 #include <string.h>
 
 #include "cmd/raftsim/scenario/player_internal.h"
@@ -44,9 +45,11 @@ static struct sim_torn_write torn_half(const struct sim_disk *disk)
 }
 
 /* Parses the optional argument of the scenario command `crash`, which says what
- * the crash leaves on the disk (see verbs.h). For the argument "torn", sets
- * *half: the last pending write stops halfway. The arguments "torn=W,E,H" and
- * "lost=N" give exact amounts instead, which are stored in *torn. */
+ * happens to the server's disk:
+ *   torn        The last pending write stops halfway. Sets *half.
+ *   torn=W,E,H  W pending writes survive, plus E entries of the next append
+ *               and H later writes of the term and vote. Fills in *torn.
+ *   lost=N      The last N durable log entries vanish. Fills in *torn. */
 static enum player_result parse_torn_write(struct player *player, bool *half,
                                            struct sim_torn_write *torn)
 {

@@ -121,8 +121,8 @@ static enum player_result parse_given(struct player *player,
     return PLAYER_OK;
 }
 
-/* The keywords for a no-op and for a configuration entry in a preloaded log, as
- * in `given S1 log=1:members,2:no-op`. */
+/* A scenario can specify the log that a server starts with. In that list of
+ * entries, these keywords stand for a no-op and for a configuration entry. */
 static const char no_op[] = "no-op";
 static const char members[] = "members";
 
@@ -220,8 +220,11 @@ static size_t unescape(const char *word, const char *end, uint8_t *bytes)
 }
 
 /* Appends the client write in `word` (KEY=VALUE) to the log on a simulated
- * disk. If `word` is NULL, the write is x=TERM.INDEX. This default satisfies
- * Log Matching, because it depends only on the entry's term and index. */
+ * disk.
+ *
+ * If `word` is NULL, makes up a write from the term and index, such as "x=2.5"
+ * for term 2 and index 5. Entries with the same term and index are then equal
+ * on all servers, as Log Matching requires. */
 static void add_write(struct sim_disk *disk, raft_index index, raft_term term,
                       const char *word)
 {

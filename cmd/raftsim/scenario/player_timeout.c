@@ -27,8 +27,8 @@ raft_term player_term(const struct player *player, size_t server_index)
 }
 
 /* Returns a number that grows whenever the server starts an election or a
- * PreVote round. It is the server's term plus its number of PreVote rounds
- * (rule PV_1), because PreVote does not change the term. */
+ * PreVote round. The term alone would not do, because PreVote leaves it
+ * unchanged. So add the number of PreVote rounds, which rule PV_1 counts. */
 static uint64_t campaign_count(const struct player *player, size_t server_index)
 {
     const struct raft_node *node = player->cluster->servers[server_index].node;

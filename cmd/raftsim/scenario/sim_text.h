@@ -23,16 +23,20 @@ enum { SIM_SERVER_BYTES = 24 };
  * `text`, which must hold SIM_SERVER_BYTES. Returns `text`. */
 const char *sim_server_text(raft_server_id id, char *text);
 
-/* Prints a message, such as "S1>S2 append term=2 prev=1:1 entries=[2,2]
- * commit=1". */
+/* Prints a message. An AppendEntries from S1 to S2 looks like this:
+ *   S1>S2 append term=2 prev=5:1 entries=[2,2] commit=1
+ * `prev` is prevLogIndex:prevLogTerm, and `entries` lists each entry's term. */
 void sim_print_message(FILE *out, const struct raft_message *message);
 
-/* One client write in a scenario's `put` line. It either sets a key to a value
- * or creates a client session. */
+/* A client request that goes into the log, written `put` in a scenario. Most
+ * requests set a key to a value. The others create a client session, which lets
+ * the servers detect retried writes (section 8). */
 struct sim_put {
     uint64_t session; /* the client's session, or 0 for a write without one */
-    uint64_t number;  /* sequence number within the session, from 1 */
-    const char *pair; /* "KEY=VALUE", or NULL to create the session */
+    uint64_t number;  /* 1 for the session's first write, and so on */
+    /* The write, as "KEY=VALUE". NULL means that the request creates `session`
+     * instead of writing a key. */
+    const char *pair;
 };
 
 /* Returns the size of the write's encoded command, in bytes. */
@@ -42,8 +46,8 @@ size_t sim_put_bytes(const struct sim_put *write);
  * Returns a log entry that points to them. */
 struct raft_entry sim_make_entry(const struct sim_put *write, uint8_t *bytes);
 
-/* Prints an entry's contents, such as "put x=2", "put 7:1 x=2", "no-op" or
- * "configuration S1,S2,S3". */
+/* Prints an entry's contents, such as "put x=2", "no-op" or "configuration
+ * S1,S2,S3". Write number 1 of client session 7 is printed as "put 7:1 x=2". */
 void sim_print_entry(FILE *out, const struct raft_entry *entry);
 
 /* Prints a configuration, such as "S1,S2,S3". A joint configuration is printed

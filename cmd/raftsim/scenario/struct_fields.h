@@ -20,11 +20,12 @@ struct field {
     size_t offset;
 };
 
-/* Expands to a `struct field` initializer that describes `member` of the struct
- * `type`. `kind` is an enum field_kind name without its FIELD_ prefix.
+/* Expands to a `struct field` initializer that describes one member of the
+ * struct `type`. `kind` is SWITCH, 32 or 64 (see enum field_kind).
  *
- * If the member is in a nested struct, `part` is that struct's name followed by
- * a dot, such as `request_vote.`. Otherwise leave `part` empty. */
+ * `part` is the path to a nested member, and is otherwise empty. To describe
+ * request_vote.last_log_term, pass `request_vote.` as `part` and
+ * `last_log_term` as `member`. */
 #define FIELD(type, part, member, kind)                    \
     {                                                      \
 #member, FIELD_##kind, offsetof(type, part member) \
@@ -34,8 +35,8 @@ struct field {
 uint64_t field_get(const void *object, const struct field *field);
 void field_set(void *object, const struct field *field, uint64_t value);
 
-/* The number of elements in option_fields[]. That table describes every field
- * of struct raft_options, except the one named `without`. */
+/* The number of elements in option_fields[], which describes every boolean and
+ * integer field of struct raft_options. */
 enum { OPTION_FIELDS = 16 };
 extern const struct field option_fields[OPTION_FIELDS];
 

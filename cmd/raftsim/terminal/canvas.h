@@ -109,11 +109,13 @@ void canvas_print_text(const struct canvas *canvas,
                        const struct canvas_capabilities *capabilities,
                        FILE *out);
 
+/* The escape sequence that ends every redraw. It tells the terminal, and the
+ * tests, that the screen is complete. */
+#define CANVAS_END "\033[?2026l"
+
 /* Prints the escape sequences that draw the whole canvas on a terminal, and
  * puts the cursor at `cursor_column` in the last row. The output ends with
- * CANVAS_END, which tells the terminal, and the tests, that the frame is
- * complete. */
-#define CANVAS_END "\033[?2026l"
+ * CANVAS_END. */
 void canvas_print_screen(const struct canvas *canvas,
                          const struct canvas_capabilities *capabilities,
                          size_t cursor_column, bool cursor_visible, FILE *out);

@@ -201,8 +201,8 @@ static void try_line(struct controller *controller, const char *line)
     }
     fork->previous = previous;
     fork->left_at = controller->timeline.position;
-    /* Close the help view, which the user may have opened to look up a command.
-     */
+    /* Switch to the main view, so that the user sees the new event's effect
+     * even if the help screen was open. */
     controller->view.mode = LAYOUT_ALL;
     controller->unsaved = true;
     switch_scenario(controller, fork, SIZE_MAX);

@@ -14,7 +14,8 @@ enum controller_prompt {
     PROMPT_NONE = 0,
     /* The prompt for an event number to go to, opened by the g key. */
     PROMPT_EVENT,
-    /* The prompt for a condition to run until, opened by the r key. */
+    /* The r key's prompt. It asks for a condition, such as S1.commit=2, and
+     * jumps to the next event at which the condition holds. */
     PROMPT_CONDITION,
     PROMPT_SEARCH, /* The prompt for a search term, opened by the / key. */
     /* The prompt for an event to add to the scenario, opened by the : key. */
@@ -26,8 +27,8 @@ enum { CONTROLLER_MAX_INPUT = 1000 };
 struct controller {
     struct timeline timeline;
     /* The scenario being shown, or NULL if traces from real servers are shown.
-     * When the user adds an event, a new scenario replaces this one, which is
-     * kept in scenario->previous for undo. */
+     * Adding an event creates a new scenario, whose `previous` field points to
+     * the old one for undo. */
     struct scenario *scenario;
     /* The traces from real servers that are being shown, or NULL if a scenario
      * is shown. */
@@ -39,9 +40,9 @@ struct controller {
     /* How far the user can scroll, as computed when the screen was last
      * drawn. */
     struct layout_bounds bounds;
-    /* The choice that the user picked for each quiz question, counted from 1,
-     * or 0. The recording stores these too, but it is replaced whenever the
-     * user changes the scenario. */
+    /* The user's answer to each quiz question: 1 for the first choice, and so
+     * on, or 0 if unanswered. Keeping the answers here lets them survive when
+     * the user edits the scenario. */
     size_t given[QUIZ_MAX_QUESTIONS];
     /* The prompt that is open. `typed` holds the user's input so far. */
     enum controller_prompt question;
@@ -50,11 +51,11 @@ struct controller {
     /* A message to show in the bottom row, or "". */
     char note[160];
     bool done; /* true once the user has quit */
-    /* The result that determines raftsim's exit code. It is PLAYER_OK until the
-     * user reaches an event at which the scenario fails. Stepping back does not
-     * reset it. `failure` holds the error message. */
+    /* Determines raftsim's exit code. It is PLAYER_OK until the user steps to
+     * an event that fails. It then keeps that result, even if the user steps
+     * back. */
     enum player_result worst_result;
-    struct scenario_error failure;
+    struct scenario_error failure; /* the error message for worst_result */
 };
 
 /* These functions initialize the UI to show the start of a scenario, or of

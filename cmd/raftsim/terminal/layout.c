@@ -93,9 +93,9 @@ static void put_legend(struct canvas *canvas)
 
 /* ---- The panels that share the screen below the table of servers --------- */
 
-/* The panels below the table of servers, in the order in which they appear on
- * the screen. SAY shows the scenario's commentary, and WHY shows the Raft rules
- * that the event evaluated. */
+/* The panels below the table of servers, from top to bottom. SAY shows the
+ * scenario's commentary. WHY shows the Raft rules that explain what the servers
+ * just did. */
 enum panel {
     FLIGHT,
     LINKS,
@@ -112,15 +112,16 @@ struct panels {
     struct canvas canvases[PANEL_COUNT];
     size_t granted[PANEL_COUNT];
     size_t left;
-    /* The number of screen rows needed to show the event's most important Raft
-     * rule. */
+    /* The height, in rows, of the first Raft rule in the WHY panel. */
     size_t first_rule;
 };
 
-/* The steps in which the screen's rows are handed out to the panels, most
- * important first. Each step lets one panel grow to `up_to` rows, if free rows
- * remain. As an exception, the panel of Raft rules (WHY) may exceed `up_to` in
- * order to show its first rule completely. */
+/* Decides how the panels share the screen's rows. The list is processed in
+ * order until no free row is left. For example, {EVENT, 3} lets the EVENT panel
+ * grow to 3 rows.
+ *
+ * The WHY panel, which explains Raft rules, may grow further to fit one whole
+ * rule. */
 static const struct {
     enum panel panel;
     size_t up_to;
@@ -153,7 +154,7 @@ static void share_rows(struct panels *panels)
     }
 }
 
-/* Draws a panel, truncated to the number of rows that it was granted. */
+/* Draws a panel, truncated to its share of the screen's rows. */
 static void put_panel(struct canvas *canvas, struct panels *panels,
                       enum panel panel)
 {
@@ -232,7 +233,9 @@ static void put_keys(struct canvas *canvas)
 }
 
 struct help_line {
-    const char *keys; /* NULL if the line is a heading */
+    /* The keys that this line of the help screen describes, or NULL for a
+     * heading. */
+    const char *keys;
     const char *description;
 };
 

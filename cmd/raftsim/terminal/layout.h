@@ -73,9 +73,10 @@ size_t layout_draw_servers(struct canvas *canvas,
  * otherwise similar messages are merged. */
 void layout_draw_in_flight(struct canvas *canvas,
                            const struct timeline *timeline, bool all);
-/* Draws the network links that are cut or whose messages are held back, and the
- * pending disk writes. Also draws any disk, state machine or clock settings
- * that differ from the defaults. */
+/* Draws the faults and delays that are in effect:
+ * - network links that are cut or paused
+ * - disk writes that are still pending
+ * - disks, state machines and clocks with non-default settings */
 void layout_draw_links(struct canvas *canvas, const struct timeline *timeline);
 /* Draws the current event: its line in the scenario file, a description in
  * English, and a list of its effects. */

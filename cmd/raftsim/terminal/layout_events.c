@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: MIT
  *
- * layout_events.c - draws the terminal UI's panels about the current event:
- * messages in flight, narration, commentary, quiz questions, and injected
- * faults.
- */
+ * layout_events.c - draws the terminal UI's panels about the current event.
+ * They show what happened, the messages in flight, the injected faults, and the
+ * scenario author's notes and quiz questions. */
 #include <stdio.h>
 #include <string.h>
 
@@ -160,9 +159,9 @@ void layout_draw_annotations(struct canvas *canvas,
     }
     if (verb == SCENARIO_SAY &&
         quiz_is_revealed_at(timeline->recording, timeline->position)) {
-        /* This event reveals the answer to a quiz question. Also show the next
-         * event's commentary, because the scenario usually explains the answer
-         * there. */
+        /* The user was asked to predict this event's outcome. The scenario's
+         * author usually explains the answer one event later, so show that text
+         * now too. */
         end++;
     }
     for (size_t i = timeline->first_lines[timeline->position];
@@ -172,8 +171,8 @@ void layout_draw_annotations(struct canvas *canvas,
         if (event->verb != verb) {
             continue;
         }
-        /* Draw the label ("say" or "mark") only before the first line of text.
-         * Later lines continue the same paragraph. */
+        /* Consecutive lines of text form one paragraph, so label only the first
+         * line. */
         if (is_first) {
             put_label(canvas, scenario_verb_text(verb));
         }
@@ -374,9 +373,9 @@ static void setting_text(const struct server_state *server,
     }
 }
 
-/* Draws the servers for which one setting differs from its default, grouped by
- * value. For example, "disk S2..S5 slow=5" means that four servers have equally
- * slow disks. */
+/* Draws one setting, for the servers that do not use its default. Servers with
+ * the same value are grouped. For example, "disk S2..S5 slow=5" means that a
+ * disk write takes 5 ticks on S2 to S5. */
 static void put_setting(struct canvas *canvas, const struct cluster_state *now,
                         enum setting setting, bool *any)
 {

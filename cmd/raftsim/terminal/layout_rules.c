@@ -29,8 +29,9 @@ static void put_sites(struct canvas *canvas, const struct rule_site *sites)
     }
 }
 
-/* Returns true if `r` repeats an earlier Raft rule of the same event, with the
- * same outcome. The rule's description then need not be shown again. */
+/* Returns true if an earlier element of event_summary->rules has the same
+ * `rule` and `taken` fields as `r`. That Raft rule has then been described
+ * already. */
 static bool is_repeated(const struct event_summary *event_summary,
                         const struct event_summary_rule *r)
 {
@@ -43,9 +44,9 @@ static bool is_repeated(const struct event_summary *event_summary,
     return false;
 }
 
-/* Draws one Raft rule that the current event evaluated. Shows the servers
- * involved, the rule's place in the paper, the compared values and the rule's
- * description. If `has_sites` is true, also lists the C functions that
+/* Draws one Raft rule that servers checked during the current event. Shows
+ * those servers, the values that they compared, and the rule's description and
+ * place in the paper. If `has_sites` is true, also lists the C functions that
  * implement the rule. */
 static void put_rule(struct canvas *canvas,
                      const struct event_summary *event_summary,
@@ -84,15 +85,15 @@ void layout_draw_all_rules(struct canvas *canvas,
     }
 }
 
-/* ---- Drawing only the most important Raft rules, when space is short ----- */
+/* ---- Choosing which Raft rules to explain when the screen is small ------- */
 
-/* The display priority of a rule, from most to least interesting to a student.
- */
+/* Ranks the Raft rules that servers have just checked, from most to least
+ * interesting to a student. */
 enum interest {
-    KEEPS_SAFE, /* the rule rejected or prevented something unsafe */
-    DECIDES,    /* the rule decided a vote, election, commit or read */
-    OTHER,      /* any other rule that is not routine */
-    ROUTINE,    /* the rule fires in nearly every event */
+    KEEPS_SAFE, /* a server refused something unsafe, such as a stale term */
+    DECIDES,    /* a vote, election, commit or read succeeded */
+    OTHER,      /* a Raft rule that fits no other category */
+    ROUTINE,    /* frequent work, such as choosing an election timeout */
     INTEREST_COUNT
 };
 

@@ -54,8 +54,8 @@ static size_t max_of(size_t a, size_t b)
 /* Formats the text that follows a log entry's term on the screen: "n" for a
  * no-op, and "c" for a configuration.
  *
- * `has_commands` selects the wide form. There a space separates the text from
- * the term, and a client write shows its command, such as "x=4". */
+ * If `has_commands` is true, the text starts with a space, and also shows a
+ * client's write, such as "x=4". */
 static const char *entry_text(const struct server_state_entry *entry,
                               bool has_commands, char *text, size_t text_bytes)
 {
@@ -106,11 +106,11 @@ static size_t cells_that_fit(const struct cells *cells, size_t columns,
 }
 
 /* Chooses how to fit the servers' logs into `columns` screen columns. If space
- * is short, first the entries' commands are left out, and then the oldest
+ * is short, leaves out the entries' commands first, and then the oldest
  * entries.
  *
- * *shift is the number of entries by which the user has scrolled back. It is
- * reduced if it goes past the first entry. */
+ * *shift is the number of entries by which the user has scrolled back. This
+ * function clamps it, so that scrolling stops at the first entry. */
 static struct cells fit(const struct timeline *timeline, size_t columns,
                         size_t *shift)
 {
@@ -340,7 +340,7 @@ static void put_server(struct canvas *canvas, const struct cells *cells,
     put_log(canvas, cells, before, after);
 }
 
-/* ---- A leader's replication progress ------------------------------------- */
+/* ---- Drawing a leader's nextIndex and matchIndex ------------------------- */
 
 static void put_indexes(struct canvas *canvas,
                         const struct server_state *before,

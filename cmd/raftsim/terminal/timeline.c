@@ -30,9 +30,9 @@ static struct cluster_state state_at(const struct recording *recording,
 
 /* Moves to the event at `position`, and computes what the UI shows for it.
  *
- * When a `run` command is lengthened, the UI describes only its new effects.
- * `already_shown` is then the index in recording->sim_events at which the new
- * effects begin. Pass 0 to describe the whole event. */
+ * An event has effects, such as sent messages, which are listed in
+ * recording->sim_events. Those before index `already_shown` are left out,
+ * because the user has seen them. Pass 0 to show all of the event's effects. */
 static void set_position(struct timeline *timeline, size_t position,
                          size_t already_shown)
 {
@@ -70,10 +70,9 @@ static bool is_event(enum scenario_verb verb)
            verb != SCENARIO_OPTIONS && verb != SCENARIO_GIVEN;
 }
 
-/* Extends timeline->first_lines, the table that maps an event's number to its
- * line in the scenario, with the events from `line` onward. Despite its name,
- * scenario->events holds all lines, including titles and commentary. Only the
- * lines that is_event() accepts get a number. */
+/* Numbers the events from scenario->events[line] onward, and stores each one's
+ * array index in timeline->first_lines. The array also holds titles, commentary
+ * and setup commands, which get no number. */
 static void find_positions(struct timeline *timeline, size_t line)
 {
     const struct scenario *scenario = timeline->scenario;
@@ -201,9 +200,10 @@ static bool all_hold(const struct cluster *cluster,
     return true;
 }
 
-/* Returns the number of the next event at which all conditions hold, or 0 if
- * there is none. Conditions can be evaluated only on a live simulated cluster,
- * not on a recording. So the scenario is played again from the start. */
+/* Returns the number of the next event after which all of `conditions` hold, or
+ * 0 if there is none. A condition, such as S1.commit=2, is tested on the
+ * simulated servers themselves. They cannot be rewound, so this function
+ * simulates the scenario again from the start. */
 static size_t find_position(const struct timeline *timeline,
                             const struct expect_condition *conditions,
                             size_t count)

@@ -4,11 +4,10 @@
  * provides the cluster's state before and after the current event.
  *
  * The cursor's position is an event number, counted from 1. Position 0 is the
- * initial state. Section headings and commentary belong to the event before
- * them.
+ * initial state. Lines that only display text have no position of their own,
+ * and count as part of the preceding event.
  *
- * Opening a timeline plays and records the whole scenario. A timeline is not
- * thread-safe. */
+ * A timeline is not thread-safe. */
 #ifndef RAFTSIM_TERMINAL_TIMELINE_H
 #define RAFTSIM_TERMINAL_TIMELINE_H
 
@@ -23,14 +22,13 @@ struct timeline {
     /* The number of the last event that was played. It is less than event_count
      * if a failure ended the scenario early. */
     size_t last_position;
-    /* Event number n is scenario->events[first_lines[n]]. The table is needed
-     * because lines such as commentary are in that array too, but get no
+    /* Maps an event's number to its index in scenario->events. The two differ
+     * because lines that only display text or set up the cluster get no
      * number. */
     size_t *first_lines;
-    /* The amount to add to `position` to get the event number that the user
-     * sees. It is 0 for a simulated scenario. For a trace from real servers,
-     * the timeline holds only one event, and this is the number of events
-     * before that one. */
+    /* The event number that the user sees is position_offset + position. For a
+     * scenario, the offset is 0. A trace from real servers is loaded one event
+     * at a time, and the offset counts the earlier events. */
     size_t position_offset;
 
     size_t position;
@@ -48,12 +46,12 @@ struct timeline {
     struct cluster_state before;
     struct cluster_state now;
     struct event_summary event_summary;
-    /* What happened during the current event. After timeline_advance() has run
-     * the simulation for some more ticks, it covers only those ticks. */
+    /* What happened during the current event. After timeline_advance(), this
+     * field covers only the ticks that the call added. */
     struct recording_event part;
-    /* How many blocks of the recording's memory arena must be kept. Any later
-     * blocks hold temporary data about the event on display. They are freed
-     * when another event is displayed. */
+    /* The number of allocations in recording->arena that must be kept. Anything
+     * allocated after them serves only to display the current event, and is
+     * freed on moving to another event. */
     size_t kept_blocks;
 };
 
@@ -69,22 +67,22 @@ static inline size_t timeline_absolute_position(const struct timeline *timeline)
 void timeline_open(struct timeline *timeline, const struct scenario *scenario);
 void timeline_close(struct timeline *timeline);
 
-/* Goes to event number `position`, or to the last event that was played if
- * `position` is beyond it. */
+/* Goes to event number `position`, but no further than
+ * timeline->last_position. */
 void timeline_seek(struct timeline *timeline, size_t position);
 
-/* Call this after scenario_extend(). Plays the events that were appended to the
- * scenario, and goes to the last one.
+/* Plays the events that scenario_extend() has just appended to the scenario,
+ * and goes to the last one.
  *
- * `ticks` is the amount by which the scenario's previous last event, a `run`
- * command, was lengthened, or 0. These ticks are played before the new
- * events. */
+ * scenario_extend() may also have added ticks to a `run` command. Pass the
+ * number that it reported as `ticks`. Those ticks are played first. */
 void timeline_extend(struct timeline *timeline, uint64_t ticks);
 
-/* Runs the cluster for `ticks` more ticks, by lengthening the scenario's last
- * event. That event must be `run N delay=D` (run for N ticks, with message
- * delay D). Afterwards, timeline->event_summary describes only the new
- * ticks. */
+/* Runs the cluster for `ticks` more ticks after the end of the scenario.
+ * Afterwards, timeline->event_summary describes only the new ticks.
+ *
+ * The scenario's last command must have the form `run 20 delay=2` (run for 20
+ * ticks, with a message delay of 2). */
 void timeline_advance(struct timeline *timeline, uint64_t ticks);
 
 /* Goes to the next event after which all `conditions` hold. The conditions are
@@ -105,9 +103,10 @@ char *timeline_event_text(const struct timeline *timeline, size_t position,
 const char *timeline_title(const struct timeline *timeline);
 const char *timeline_mark(const struct timeline *timeline);
 
-/* Returns the length of the scenario's text up to the end of the current event
- * and its commentary. A section heading that follows the event is excluded. If
- * the current event failed, the text ends before that event. */
+/* Returns where to cut the scenario's text in order to discard all later
+ * events, as a length in bytes. The cut comes after the current event's
+ * commentary, but before the next section's heading. If the current event
+ * failed, it is discarded too. */
 size_t timeline_source_length(const struct timeline *timeline);
 
 /* Returns true if a section heading (a `mark` line) follows event number

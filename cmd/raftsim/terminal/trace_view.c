@@ -38,9 +38,10 @@ static struct raft_message renumbered(struct replay *replay,
     return copy;
 }
 
-/* The UI can display only scenario commands, so each input from a trace is
- * shown as the most similar command. Returns that command, such as `tick` or
- * `deliver`, for the server's last replayed input. */
+/* Returns the simulator command that best describes the last thing that
+ * happened to a real server. For example, receiving a message becomes
+ * `deliver`. The UI needs this translation because it can display only
+ * simulator commands. */
 static enum scenario_verb verb_of(const struct traced_server *server)
 {
     static const enum scenario_verb verbs[] = {

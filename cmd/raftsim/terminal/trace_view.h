@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MIT
  *
- * trace_view.h - lets the terminal UI display traces. A trace is a log of the
- * Raft inputs of a real raftd server.
+ * trace_view.h - lets the terminal UI display traces. A trace records
+ * everything that a real raftd server passed to its Raft code, such as messages
+ * and ticks.
  *
- * The UI was built to display scenarios. This module therefore presents the
- * current input as if it were the only event of a scenario. Messages sent
- * during earlier inputs are not shown.
+ * The UI was built for the simulator, so each trace event is presented as a
+ * simulation with just that event. Messages sent earlier are not shown.
  *
  * The servers are named S1, S2, ... in the order of their trace directories.
  * Members without a trace come last.
@@ -17,9 +17,9 @@
 #include "cmd/raftsim/replay/replay.h"
 #include "cmd/raftsim/terminal/timeline.h"
 
-/* Replays the traces up to event `position`, and makes `timeline` show that
- * event. The timeline must be zeroed, or come from an earlier call. Free it
- * with timeline_close(). */
+/* Moves the replay to event number `position`, and fills in *timeline with what
+ * the UI needs to draw that event. Zero *timeline before the first call, and
+ * free it with timeline_close() after the last. */
 void trace_view_seek(struct replay *replay, size_t position,
                      struct timeline *timeline);
 

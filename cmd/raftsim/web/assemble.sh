@@ -38,8 +38,8 @@ sha256='shasum -a 256' # part of Perl, which most systems with git have
 command -v shasum >/dev/null || sha256=sha256sum
 
 # Prints the base64 SHA-256 hash of the page's inline script or style sheet, so that the
-# Content Security Policy can allow it. The hash includes a leading newline, because the
-# text in the HTML element begins with one.
+# Content Security Policy can allow it. In the page, a newline precedes the file's text,
+# so hash that newline too.
 hash_of() {
     printf '%b' "$({ echo && cat "$parts/$1"; } | $sha256 | awk '
         function digit(i) { return index("123456789abcdef", substr($1, i, 1)) }

@@ -3,8 +3,7 @@
 // The simulator narrates what the servers do. If an event makes no server do anything noteworthy,
 // the page shows a caption that describes the command instead.
 
-// Maps each word that selects a kind of message in a scenario command to the name that
-// captions use.
+// The English name of each kind of message, keyed by its name in scenarios.
 const MESSAGE_NAMES = {
   'request-vote': 'RequestVote request', vote: 'RequestVote reply',
   'pre-vote': 'PreVote request', 'pre-vote-reply': 'PreVote reply',
@@ -42,9 +41,9 @@ function linkText(link) {
   return `from ${serversText(from)} to ${serversText(to)}`;
 }
 
-// Describes in English the messages that a `deliver`, `drop` or `dup` command acts on.
-// `takesOne` says what a single link such as "S1>S2" means to the command: one message
-// if true, and all of the link's messages if false.
+// Describes in English the messages that a `deliver`, `drop` or `dup` command acts on. `takesOne`
+// is true if the command acts on just one message by default, as `deliver S1>S2` does. It is false
+// for `drop S1>S2`, which drops all messages from S1 to S2.
 function messagesText([link, ...options], takesOne) {
   const name = MESSAGE_NAMES[options.find((word) => Object.hasOwn(MESSAGE_NAMES, word))] || 'message';
   const count = options.find((word) => /^\d+$/.test(word));
@@ -95,8 +94,8 @@ function runCaption([ticks]) {
     : 'There is no leader. Each server waits for its election timer to expire.';
 }
 
-// Maps each scenario command that acts on the cluster or checks it to a function. The
-// function turns the command's arguments into an English caption.
+// One function per scenario command. Each takes the command's arguments, and returns an English
+// caption.
 const CAPTIONS = {
   tick: () => 'Time passes, and no election timer expires.',
   clock: ([set, percent]) => `Time on ${serversText(set)} now passes at ${percent}% of its normal speed.`,
@@ -127,9 +126,9 @@ const CAPTIONS = {
   violates: () => 'The scenario checks that a safety property has been violated, as intended.',
 };
 
-// Returns an English caption for the scenario command `event`, which is a text such as
-// "disk S1 slow=60". `position` is the command's event number. `senseless` is true if
-// the scenario stopped at an invalid line, and `error` then says which line.
+// Returns an English caption for one scenario command. `event` is the command's text, such as
+// "crash S1", and `position` is its number. If the scenario contains an invalid command,
+// `senseless` is true and `error` gives the line number.
 function captionOf({position, event, senseless, error}) {
   if (position === 0) return 'The servers have not started yet.';
   const line = whole.lines[position];

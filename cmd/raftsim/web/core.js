@@ -63,9 +63,8 @@ class Simulator {
     }
   }
 
-  // Calls a function of the WebAssembly module, and parses the cluster state that it
-  // returns as JSON. The module omits old log entries. Empty elements are inserted in
-  // their place, so that entry i is always at array index i - 1.
+  // Calls a function of the WebAssembly module, and parses its JSON result into a cluster state.
+  // The result omits old log entries, so pad each log at the front. Entry i is then at log[i - 1].
   read(...question) {
     const seen = JSON.parse(this.ask(...question));
     seen.servers.forEach((server) => { server.log = Array(server.first - 1).concat(server.log); });
@@ -81,10 +80,9 @@ class Simulator {
     return this.read('look', position, entries);
   }
 
-  // Advances simulated time by one tick, and returns the new cluster state. The
-  // scenario must end with `run N delay=D` (run for N ticks, with message delay D).
-  // `text` is the same scenario with N + 1 ticks. It is remembered so that play(text)
-  // need not replay it.
+  // Advances simulated time by one tick, and returns the new cluster state. The scenario must end
+  // with a command like `run 5 delay=2`, which runs the cluster for 5 ticks. Pass the updated
+  // scenario, ending in `run 6 delay=2`, as `text`. A later play(text) then has nothing to redo.
   goOn(text) {
     this.text = text;
     return this.read('go_on', 1, LATEST);

@@ -25,12 +25,11 @@ function functionsOf(file) {
   });
 }
 
-// Returns the C functions that implement a Raft rule or check a safety property.
-// `place` names the rule or property, as in "Fig2:AE.3".
+// Returns the C functions that implement a Raft rule or check a safety property. `place` is its
+// place in the paper. For example, "Fig2:AE.3" is step 3 of AppendEntries in Figure 2.
 //
-// The page highlights the source lines that name the rule, even in a comment. For that,
-// each function's text is split into the array `parts`, which alternates between plain
-// text and a line to highlight.
+// Each function's text is returned in the array `parts`. The elements at odd indexes are the lines
+// that name the rule, which the page highlights.
 function sitesOf(place, functions) {
   const isProperty = place.startsWith('Fig3');
   const tag = isProperty ? place : place.replace(/.*:/, '').replace('.', '_').toUpperCase();
@@ -42,18 +41,18 @@ function sitesOf(place, functions) {
   }).filter(({parts}) => parts.length > 1);
 }
 
-// Returns the number of the student exercise (lab) that asks for one of the C functions
-// in `sites`, or NaN if there is none. The exercises come from docs/labs.md, where a
-// heading like "## Lab 2: replication" is followed by lines like "- FILE: FUNCTION()".
+// Returns the number of the exercise (lab) in which students implement a Raft rule, or NaN if there
+// is none. `sites` lists the rule's C functions. In docs/labs.md, a heading like "## Lab 2:
+// replication" is followed by lines like "- FILE: FUNCTION()".
 function labOf(sites) {
   return parseInt(byId('labs').textContent.split(/^## Lab /m).find((lab) =>
     sites.some(({path, name}) => new RegExp(`^- ${path}:.* ${name}\\(`, 'm').test(lab))));
 }
 
-// Parses one item of rules.txt, which says where to see a Raft rule in action. The form
-// is RULE=SCENARIO/N, as in "Fig2:LDR.1=c11-heartbeat/2". It refers to the Nth time
-// that the rule applies in that scenario; N defaults to 1. With a minus sign after
-// RULE, it counts the times that the rule's condition is false instead.
+// Parses one item of rules.txt, which says where to see a Raft rule in action:
+//   RULE=SCENARIO     the first time that the rule takes effect in that scenario
+//   RULE=SCENARIO/2   the second time
+//   RULE-=SCENARIO    the first time that the rule's "if" condition is false
 function readRule(word, says, functions) {
   const [name, story, nth = 1] = word.split(/[=/]/);
   const place = name.replace('-', ''), sites = sitesOf(place, functions);
@@ -89,8 +88,8 @@ function readRules() {
 const scenarioButton = (rule, text) => (rule.story
   ? [element('button', {class: 'link', title: titleOf(rule.story), click: () => playRule(rule)}, text)] : []);
 
-// Draws one Raft rule with its links. In a student's copy of the project the rule may
-// not be implemented yet, and then it has no link to the source.
+// Draws one Raft rule, with links to its source code and to scenarios that demonstrate it. The
+// source link is missing if a student has yet to implement the rule.
 function drawRule(rule) {
   const places = rule.sites.slice(0, 1).map(({path, line}) =>
     element('button', {class: 'link', 'data-rule': rule.place, click: () => showRule(rule)},

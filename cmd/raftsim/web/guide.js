@@ -1,7 +1,7 @@
 // guide.js - the introductory tutorial. It is a list of goals, each of which is reached when the
 // cluster is in a certain state, however the user got it there.
 
-// What the tutorial's goal checks remember between calls, such as which server was the
+// Earlier observations that the tutorial needs to detect progress, such as which server was the
 // leader.
 const seen = {};
 const leaders = () => view.servers.filter(({role}) => role === 'leader');

@@ -45,8 +45,9 @@ const tools = {
   s: ['Snapshot', 'Click a server to replace its applied entries with a snapshot.', (id) => `snapshot S${id}`],
   m: ['Members', 'Click a server to remove it from the cluster, or to add it back.', memberLine],
 };
-// The buttons that act on the whole cluster, by keyboard shortcut. Each is [function
-// that returns the button's label, function that returns the scenario command].
+// The buttons that act on the whole cluster, keyed by their keyboard shortcut. Each has two
+// functions. The first returns the button's label, and the second returns the scenario command to
+// run.
 const actions = {
   p: [() => `Client writes ${nextValue()}`, () => `put S${(leaderHere() || view.servers[0]).id} ${nextValue()}`],
   h: [() => (splitLine() === 'heal' ? 'Heal the network' : 'Split the network'), splitLine],
@@ -70,9 +71,9 @@ function touch(id, key = hand.tool) {
   happen(tools[key][2](id));
 }
 
-// Handles a click on a message. Normally messages travel by themselves, and a click
-// drops one. In a scenario where they wait for the user, a click delivers one. `isLost`
-// (Shift-click or the Delete key) always drops the message.
+// Handles a click on a message, which normally drops the message. If the scenario leaves delivery
+// to the user, a plain click delivers the message instead. `isLost` is true for Shift-click and the
+// Delete key, which always drop.
 const hit = ({words}, isLost) => happen(`${isLost || delayHere() ? 'drop' : 'deliver'} ${words}`);
 
 const buttons = (list) => Object.entries(list).map(([key, [name, line]]) =>

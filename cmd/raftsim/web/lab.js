@@ -3,34 +3,36 @@
 // GET /lab?at=ID, and sets its faults with PUT /lab?at=ID. Both requests go to the
 // server that served the page, which forwards them to server ID.
 
-// The write latency that the "Slow disk" tool injects, the pause between writes for
-// "Write continuously", and the maximum length of the list of recent events.
+// SLOW_DISK_MS is the write latency that the "Slow disk" tool injects. WRITE_MS is the pause
+// between writes for "Write continuously". MAX_EVENTS_KEPT limits the list of recent events.
 const SLOW_DISK_MS = 500, WRITE_MS = 400, MAX_EVENTS_KEPT = 500;
-// TICK_MS is the length of one tick of raftd's clock. A server's election timer is
-// drawn only if the timeout is at least SLOW_TICKS ticks long.
+// TICK_MS is the length of one tick of raftd's clock.
+//
+// SLOW_TICKS is the shortest election timeout whose timer is drawn. The page polls too
+// rarely to follow a shorter one.
 const TICK_MS = 10, SLOW_TICKS = 100;
 const PAST_MS = 120000;
 
 const lab = {
   // True if raftd runs with --lab, which allows fault injection.
   isOpen: false,
-  // The servers, in the form that ring.js and logs.js draw. There, `id` numbers the
-  // servers 1, 2, 3, ... for display. The real server id is in `key`.
+  // The servers' latest states, ready for drawing. A server's `id` is its display number (1, 2, 3,
+  // ...), and its `key` is its Raft server id.
   servers: [],
-  // The cluster's recent events, each as [time, sentence]. The events of a server stay
-  // here after it has been removed from the cluster.
+  // The cluster's recent events. Each value in the map is [time, sentence]. Removing a server from
+  // the cluster does not remove its events.
   events: new Map(),
   // The cluster's history: [time, state of all servers] for each poll in the last two
   // minutes.
   film: [],
-  // The earlier state that the user is viewing, which is an element of `film`. It is
-  // undefined while the user is viewing the present.
+  // The earlier moment that the user is viewing, as [time, state of all servers]. It is undefined
+  // while the user is viewing the present.
   past: undefined,
   // What earlier polls showed, for checking Raft's safety properties (Figure 3).
   seen: {leaders: {}, looks: 0, applied: {}, broken: {}, says: {}},
-  // The user's progress in the tutorial. done[title] is truthy once the goal with that
-  // title is reached. The fields `written`, `slow` and `stuck` record how the user's
-  // writes ended, which some goals depend on.
+  // The user's progress in the tutorial. done[title] is truthy once the goal with that title is
+  // reached. Some goals depend on how the user's writes ended, which is recorded in done.written,
+  // done.slow and done.stuck.
   done: {},
   tool: 'x',
   // The value that the page last wrote to the key x. Each write increments it.
@@ -41,9 +43,9 @@ const lab = {
 
 // ---- Polling the servers -----------------------------------------------------
 
-// Converts a server's response to GET /lab into the form that ring.js and logs.js draw.
-// A server that did not respond is shown with its last known state, but without the log
-// entries that had not reached its disk.
+// Converts a server's response to GET /lab into the form that ring.js and logs.js draw. A server
+// that did not respond is shown with its last known state. It may have crashed, so log entries that
+// had not reached its disk are left out.
 function readServer(member, i, members, seen) {
   const old = lab.servers.find(({key}) => key === member.id) || {log: [], first: 1, events: []};
   const same = {id: i + 1, key: member.id, name: member.name || member.raft, http: member.http || old.http, raft: member.raft};
@@ -64,8 +66,8 @@ async function askLab(members) {
     const {id, key, name, term, role, events} = server, old = before.find((other) => other.key === key);
     server.votes = lab.servers.reduce((bits, other) => bits + (other.vote === id && other.term === term ? 2 ** (other.id - 1) : 0), 0);
     if (role === 'down' && old && old.role !== 'down') happened(`${name} has stopped responding.`);
-    // A server's event messages refer to servers as S1, S2 and so on. Replace these
-    // with the servers' real names.
+    // A server describes its events in sentences such as "S1 leads term 2". Replace S1, S2 and so
+    // on with the members' configured names, such as node1.
     for (const [us, said] of events) happened(said.replace(/\bS(\d+)\b/g, nameOf), us / 1000);
   }
   const now = Date.now(), looks = [...missedState(), [now, lab.servers]];
@@ -80,9 +82,8 @@ const newestLeader = () => leadersOf(lab.servers)[0];
 
 // ---- Switching to another server when the page's own server dies ------------
 
-// Returns the URL of this web UI on another server. The URL's fragment carries the
-// recent events and the tutorial progress, so that the new page can continue with them.
-// (window.name would not work, because browsers clear it when the site changes.)
+// Returns the URL of this web UI on another server. The URL's fragment carries the recent events
+// and the tutorial progress, so that the new page can continue with them.
 function addressAt(http) {
   const all = {...lab, isOpen: undefined, film: undefined, past: undefined, events: [...lab.events].slice(-MAX_EVENTS_SHOWN),
     servers: lab.servers.map((server) => ({...server, events: []}))};
@@ -93,12 +94,11 @@ function addressAt(http) {
 let [, , brought] = location.hash.split('&');
 if (brought) history.replaceState(null, '', location.hash.split('&').slice(0, 2).join('&'));
 
-// When the server that serves this page dies, the browser moves to another member, and
-// passes the page's state in the URL (see addressAt()). This function restores that
-// state.
+// Restores the page's state from its URL. When the server behind this page dies, the browser loads
+// the page from another member, and addressAt() passes the state along.
 //
-// Another site could forge such a URL. So the state is accepted only if it contains a
-// cluster member's id, which other sites do not know.
+// Another website could forge the URL, but it would not know the members' ids. So accept the state
+// only if it names a member's id.
 function recall(members) {
   try {
     const {events, client, ...all} = JSON.parse(decodeURIComponent(brought));
@@ -116,10 +116,9 @@ const newestFirst = () => [...lab.events.values()].reverse().sort(([a], [b]) => 
 
 // ---- Viewing past states -----------------------------------------------------
 
-// An old leader may step down just after a new one is elected. The page can then miss
-// the moment with two leaders, because it falls between two polls. This function
-// reconstructs that moment from the servers' event times, so that the user can still
-// view it. Returns [[time, servers]], or [] if no such moment was missed.
+// Reconstructs a moment with two leaders that the page missed between two polls. That happens when
+// the old leader steps down just after the new one is elected. Returns a list with one [time,
+// servers] pair, or an empty list if nothing was missed.
 //
 // Only a leader has the field `peers`, so the code uses that field to test for
 // leadership.
@@ -165,15 +164,13 @@ const areSame = (a, b) => a && b && a[0] === b[0] && a[2] === b[2];
 function checkFigure3(servers, before) {
   const {leaders, applied, broken} = lab.seen, leader = newestLeader();
   const check = (name, holds, problem) => { if (!holds) broken[name] ??= problem; };
-  // Check Leader Completeness: the leader must have every entry that some server has
-  // been seen to apply. An outdated leader need not have the entries that were applied
-  // in later terms.
+  // Check Leader Completeness: the leader must have every entry that was applied in its own term or
+  // earlier. Entries applied in later terms do not count, because this leader may be outdated.
   const missing = leader && Object.keys(applied).find((index) => index >= startOf(leader) && applied[index][3] <= leader.term &&
     !areSame(applied[index], entryAt(leader, index)));
   check('complete', !missing || missing !== lab.seen.missing, `${leader?.name} leads term ${leader?.term} but lacks committed entry ${missing}`);
-  // Remember which committed entry the leader seems to lack. A busy leader's response
-  // can be slightly out of date, so a violation is reported only if the next poll finds
-  // the same entry missing.
+  // The page fetches each server's log separately, so the leader's may be slightly out of date.
+  // Remember the missing entry, and report it only if the next fetch still lacks it.
   lab.seen.missing = missing;
   for (const server of servers) {
     const {key, name, role, term} = server, start = startOf(server);
@@ -192,8 +189,8 @@ function checkFigure3(servers, before) {
       check('machine', areSame(applied[index], entryAt(server, index)), `${name} applied a different entry at index ${index} than another server did`);
     }
   }
-  // `applied` remembers each applied entry, to compare it with the servers' logs. Drop
-  // the entries that are older than any log that the servers still report.
+  // Servers report only the end of their logs. Forget the applied entries that no server reports
+  // any more, because there is nothing left to compare them with.
   const oldest = Math.min(...servers.map(startOf));
   Object.keys(applied).filter((index) => index < oldest).forEach((index) => delete applied[index]);
   // Log Matching: if two logs have an entry with the same index and term, all earlier entries must
@@ -327,8 +324,8 @@ const labActions = [
 const labGoals = [
   ['Get two leaders at once', 'Choose “Isolate” and click the leader. The other servers elect a new leader, while the isolated one still believes that it leads. If the old leader steps down before the new one is elected, press “Heal everything” and try again.',
     'The old and the new leader are in different terms. That is safe, because the old leader cannot reach a majority, and so cannot commit anything. After one election timeout without replies from a majority, it steps down (CheckQuorum).',
-    // Returns the past state that had two leaders, rather than just true. The "Show
-    // that moment" button displays that state.
+    // This goal is reached once any recorded state has two leaders. Return that state, so that the
+    // "Show that moment" button can display it.
     () => lab.film.find(([, servers]) => leadersOf(servers).length > 1)],
   ['Lose an uncommitted write', 'Press “Write continuously”, then isolate the leader. Once there is a new leader, press “Heal everything”.',
     'A write that reached only the isolated leader was never committed, and its client never got a confirmation. The new leader can therefore safely overwrite it.',
@@ -359,9 +356,9 @@ function drawLabGoals(done) {
 // Formats a real server's log entry in the syntax of the scenario command `given`,
 // which sets up a simulated server's log.
 //
-// The server abbreviates a long value, and appends "... (N bytes)". This function
-// removes 20 characters to make room for that suffix. Otherwise the simulator would
-// abbreviate the value a second time.
+// A long value arrives abbreviated, as in "abc... (900 bytes)". The simulator would find that text
+// too long as well, and abbreviate it again. To prevent that, remove 20 more characters before the
+// dots.
 function wordOf([term, mark, command]) {
   // A simulated log can hold only writes of the form KEY=VALUE. Append "=" to any other
   // command, such as "delete x", so that its text still appears in the log.
@@ -371,9 +368,9 @@ function wordOf([term, mark, command]) {
   return says ? `${term}:${says}` : term;
 }
 
-// Opens a scenario in the simulator that imitates the real cluster on display. Each
-// simulated server starts as a follower, with the real server's term and vote. The same
-// links are cut. Of each log, only the last few entries are copied, renumbered from 1.
+// Copies the real cluster on display into the simulator. The copy keeps each server's term and
+// vote, and any broken network links. All servers start as followers. Only the last few log entries
+// are copied, and they are renumbered from 1.
 async function playThis() {
   const servers = shownServers();
   const first = Math.max(...servers.map(startOf), Math.max(...servers.map(lastOf)) - COLUMNS + 3);
@@ -401,9 +398,9 @@ const drawButtons = (list) => list.map(([key, name, act, pressed]) => element('b
   renderLab();
 }}, name));
 
-// The user may click a server while viewing an earlier moment. Given the `id` under
-// which that server is drawn, returns its present state. If it has since left the
-// cluster, returns the earlier state instead.
+// Returns the present state of the server that the user clicked, even if an earlier moment is on
+// display. `id` is the server's number in the drawing. If the server has left the cluster, returns
+// the displayed state.
 function serverNow(id) {
   const shown = shownServers()[id - 1];
   return lab.servers.find(({key}) => key === shown.key) || shown;
@@ -430,9 +427,8 @@ function drawMoment([time, servers]) {
 
 function renderLab() {
   const {servers, tool, past} = lab, own = servers.find(({http}) => http?.endsWith(`:${location.port}`));
-  // The panel "What this server is waiting for" shows the view of one server, the one
-  // that serves this page. Hide the panel if that server is cut off or in an old term,
-  // because its view is then misleading.
+  // The panel "What this server is waiting for" gets its data from the server that hosts this page.
+  // If that server is cut off or in an old term, its data is misleading, so hide the panel.
   const isAlone = own?.cut.length > 0 || own?.term < newestLeader()?.term;
   drawMoment(past || [Infinity, servers]);
   drawPast();
@@ -447,8 +443,8 @@ function renderLab() {
   redraw('live-why', isAlone ? [] : live.why, (why) => (isAlone ? [] : drawReasons(why)));
 }
 
-// Handle the keys that enter and leave the full-screen lecture view on the live
-// cluster's tab. The key handler in play.js works only on the simulator's tab.
+// The f key toggles a full-screen view for lectures, and Escape leaves it. This handler works while
+// the real cluster is shown. play.js has the handler for the simulator.
 document.addEventListener('keydown', ({key, ctrlKey, metaKey, altKey}) => {
   if (!lab.isOpen || byId('live').hidden || ctrlKey || metaKey || altKey) return;
   if (key === 'f') showLecture();

@@ -1,9 +1,9 @@
 // lesson.js - plays the lessons that show what each Raft rule is for.
 //
-// A lesson is a scenario file, tests/scenarios/without-RULE.raft. It is shown in steps.
-// A step is a series of events, followed by `say` lines that give its caption. The
-// `say` lines before the first event introduce the rule. If a step contains a `mark`
-// line, playback pauses at the end of that step.
+// A lesson is a scenario that disables one rule: tests/scenarios/without-RULE.raft. It is shown in
+// steps, each made of several events and one caption. Two commands shape it:
+//   say   ends a step and gives its caption; before the first event, introduces the rule
+//   mark  makes playback pause at the end of the step
 //
 // A lesson can be played with the rule disabled or enabled. Both versions have the same
 // steps, so the user can switch between them at any step.
@@ -34,11 +34,13 @@ function addLessonVariants() {
   lessonTexts().forEach((text) => scenarios.set(lessonName(tagOfLesson(text), 'with'), otherVariant(text)));
 }
 
-// If the scenario on display is a lesson about a Raft rule, splits it into an
-// introduction and steps. Otherwise returns undefined.
+// Parses the scenario on display as a lesson, which shows step by step why one Raft rule is needed.
+// Returns undefined if the scenario is not a lesson.
 //
-// A step is a series of events that share one caption, `text`. `at` is the number of
-// its last event. `pauses` is true if playback pauses after the step.
+// Each element of the result's `steps` has these fields:
+//   text    the step's caption
+//   at      the number of the step's last event
+//   pauses  true if playback pauses after the step
 function readLesson() {
   const [, , variant, tag] = TRIAL.exec(played) || [];
   if (!tag || scenarios.get(lessonName(tag, variant)) !== played) return undefined;
@@ -68,29 +70,27 @@ function eventsOfStep() {
   return Array.from({length: view.position - previous}, (_, i) => simulator.look(previous + 1 + i));
 }
 
-// Returns what to animate: the messages that the current event sent or delivered. A
-// lesson shows several events as one step, so there the result covers the whole step.
+// Returns the messages to animate: those that the current event sent or delivered. If a lesson
+// shows several events as one step, returns the messages of all those events.
 const waysHere = () => (lessonHere() ? eventsOfStep().flatMap(({ways}) => ways) : view.ways);
 
-// A lesson shows the harm that comes from disabling one Raft rule. Returns true if that
-// harm is now on display: the rule is disabled, and the lesson is at its end. Always
-// returns false for a redundant rule, which is harmless to disable.
+// Returns true if the page now shows the damage caused by disabling a Raft rule. The damage appears
+// at the end of the lesson about that rule. A few rules are redundant, and their lessons end
+// without damage.
 function showsDamage() {
   const lesson = lessonHere();
   return Boolean(lesson) && !lesson.hasRule && lesson.kind !== 'Redundant' && isAtEnd();
 }
 
-// Returns the client's latest request, for ring.js to draw. A lesson ends by showing
-// the harm of disabling a Raft rule. A read that is on display at that point is
-// labelled as stale.
+// Returns the client's latest request, for ring.js to draw. A read is labelled as stale while the
+// page shows the damage caused by disabling a Raft rule.
 const clientHere = () => view.client && {...view.client, isStale: view.client.isRead && showsDamage()};
 
-// Finds committed entries that the newest leader lacks, which can happen in a lesson
-// that disables a Raft rule. Returns {id, index} for each server `id` that holds such
-// an entry. Outside a lesson, returns [].
+// Finds committed entries that the current leader lacks. Returns {id, index} for each server that
+// holds one. Entries can be lost only if a Raft rule is disabled, so only the lessons about those
+// rules are checked.
 //
-// A server forgets its commit index when it crashes, so the function looks for commits
-// in all earlier states too.
+// A crash resets a server's commit index, so look for commits after every earlier event too.
 function lostEntries() {
   const leader = leaderHere();
   if (!lessonHere() || !leader) return [];
@@ -159,8 +159,8 @@ const lessonButton = (tag, text) => element('button', {class: 'link', 'data-with
 
 // ---- Rendering --------------------------------------------------------------
 
-// Returns the prefix for the caption of a lesson's step, such as "Damage: ". Only the
-// steps at which playback pauses have a prefix.
+// Returns the label that goes before a step's caption. For example, "Damage: " marks the step that
+// shows what a disabled Raft rule has broken. Only steps that pause playback have a label.
 function labelOf(step) {
   if (!step.pauses) return '';
   if (lessonHere().hasRule) return 'With the rule: ';
@@ -168,9 +168,9 @@ function labelOf(step) {
   return showsDamage() ? 'Damage: ' : 'Outcome: ';
 }
 
-// A lesson shows several events as one step. If the event on display ends such a step,
-// returns the step's caption and the Raft rules that it evaluated. Otherwise returns
-// undefined. The result has the form of `news` in play.js.
+// Returns the caption of the lesson step on display, and the Raft rules that servers checked during
+// that step. A step spans several events. Returns undefined unless the current event is a step's
+// last.
 function lessonNews() {
   const step = lessonStepAt(view.position);
   if (!step) return undefined;
@@ -190,8 +190,8 @@ function drawIntroduction([kind, introduction]) {
   return [element('p', {}, element('b', {}, `${kind}:`), purpose), element('p', {}, element('b', {}, 'Without it,'), replacement)];
 }
 
-// Draws a lesson's play button and its button for comparing with and without the rule.
-// Both are present at every step, so that a keyboard user never loses the focus.
+// Draws a lesson's two buttons. One plays or pauses, and the other switches the lesson's Raft rule
+// on or off. Both are present at every step, so that a keyboard user never loses the focus.
 function drawLessonButtons([label, hasRule, property]) {
   return [element('button', {'data-lesson': 'play', title: 'Key: Space', click: run}, label),
     element('button', {'data-lesson': 'compare', title: 'Key: R', click: compareLesson},

@@ -2,9 +2,7 @@
 // /cluster and GET /cluster/why. This view changes nothing, but suggests shell commands
 // to try. Fault injection is in lab.js.
 //
-// If the page's server dies, the browser switches to another member. The page finds a
-// running member by sending cross-origin requests in no-cors mode. It cannot read the
-// responses, but it can tell whether one arrives.
+// If the server that hosts this page dies, the browser loads the page from another member.
 
 const POLL_MS = 250, HIDDEN_POLL_MS = 1000;
 const MAX_EVENTS_SHOWN = 20;
@@ -24,7 +22,7 @@ const live = {
   id: undefined, // the cluster id
 };
 
-// ---- Listing what changed in the cluster between two polls ------------------
+// ---- Listing what changed in the cluster since the last status request ------
 
 function note(about, sentence) {
   if (live.known[about] === sentence) return;
@@ -37,9 +35,8 @@ function noteChanges({leader, term, members, snapshot}) {
   note('members', `The members are ${[...names.values()].join(', ')}.`);
   for (const {id, up} of members) {
     const heard = `${names.get(id)} is reachable again.`;
-    // note() reports a sentence only if it differs from the last one about that member.
-    // Start a new member off as reachable, so that it is not announced as "reachable
-    // again".
+    // Only changes in a member's status are announced. Assume that a new member was reachable
+    // before, so that it is not announced as "reachable again".
     live.known[id] ??= heard;
     note(id, up === false ? `${names.get(id)} is unreachable.` : heard);
   }
@@ -57,7 +54,8 @@ async function read(path) {
 }
 
 // Every member serves this web UI. When the current one stops responding, this function
-// sends the browser to whichever other member responds first.
+// sends the browser to whichever other member responds first. The browser hides other
+// hosts' responses from the page (no-cors mode), but does reveal whether one arrives.
 async function findAnother() {
   const others = (live.cluster ? live.cluster.members : []).map(({http}) => http)
     .filter((http) => http && http !== location.host);
@@ -130,8 +128,8 @@ const drawEvents = (events) => events.map(([time, sentence]) => element('li', {}
 function commandsFor(chosen, servers) {
   const isPlain = ({http, raft}) => /^[\w.:-]+ [\w.:-]+$/.test(`${http} ${raft}`);
   const isOurs = ({name}) => /^node[1-9]$/.test(name);
-  // `isUp` decides whether to offer the "Crash" and "Shut down" commands below. They are
-  // left out with `raftd --lab`, where the user stops a server by clicking it.
+  // Offer the "Crash" and "Shut down" shell commands only if the server is up. With `raftd --lab`
+  // they are unnecessary, because the user can crash a server by clicking it.
   const isUp = chosen.role !== 'unheard' && !lab.isOpen;
   const transfer = chosen.role === 'leader' ? ' (it transfers leadership first)' : '';
   const dead = lab.isOpen ? lab.servers.filter(({role}) => role === 'down')
@@ -195,7 +193,8 @@ async function openPart(name) {
   }
   if (name !== 'play' && simulator) pause();
   if (part !== 'embed') part = name === 'play' ? '' : name;
-  if (simulator && !isNew) showLink(); // keep the current scenario in the URL
+  // If the simulator was already running, write its scenario and the new tab into the URL.
+  if (simulator && !isNew) showLink();
 }
 
 document.addEventListener('DOMContentLoaded', async () => {

@@ -69,7 +69,8 @@ function drawLogs(servers) {
     more(server.vote ? nameOf(server.vote) : ''), ...known(server).map(more)))];
 }
 
-// Spells out the simulator's list of pending disk writes, such as "term+vote, append 2..3".
+// Puts a list of pending disk writes into English. For example, "term+vote" becomes "its term and
+// vote", and "append 2..3" becomes "entries 2 to 3".
 function writesText(writes) {
   const parts = writes.replace(/discard log, restart after \d+/g, 'a record that discards its log').split(', ').map((write) => write
     .replace('term+vote', 'its term and vote')

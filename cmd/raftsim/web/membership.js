@@ -16,8 +16,8 @@ function withSubscript(name) {
 
 // ---- Configuration entries in a log -----------------------------------------
 
-// Returns the index of the last configuration entry before `index` in a server's log, or undefined
-// if none is visible.
+// Returns the index of the last configuration entry before `index` in a server's log. Returns
+// undefined if there is none in the part of the log that the page has.
 function configIndexBefore({log, first = 1}, index) {
   // Older log entries may be missing, because the simulator sends only the end of each
   // log. Stop at the first missing entry.
@@ -27,9 +27,9 @@ function configIndexBefore({log, first = 1}, index) {
   return undefined;
 }
 
-// Returns {name, members, description} for the configuration entry at `index` in a
-// server's log. `members` is a short label such as "S1,2,3". It is empty for a real
-// server, which does not report the contents of its configuration entries.
+// Returns {name, members, description} for the configuration entry at `index` in a server's log.
+// `members` is a short label such as "S1,2,3". Only simulated servers report an entry's members, so
+// for a raftd server the label is ''.
 function describeConfigEntry(server, index) {
   const configAt = (at) => entryOf(server, at)?.[3];
   const config = configAt(index), shortList = (set) => `S${idsIn(set).join()}`;
@@ -50,10 +50,12 @@ function describeConfigEntry(server, index) {
 
 // ---- The cluster's configuration --------------------------------------------
 
-// Servers can disagree about the cluster's configuration, so this function chooses
-// whose configurations to show. It returns all leaders, highest term first. Without a
-// leader, it returns the candidate with the highest term, or else the server with the
-// most up-to-date log. The list may be empty.
+// Servers can disagree about the configuration. Returns the servers whose version the page should
+// show, using the first of these that exists:
+//   1. all leaders, highest term first
+//   2. the candidate with the highest term
+//   3. the server with the most up-to-date log
+// The list may be empty.
 function referenceServers(servers) {
   const newestFirst = (role) => servers.filter((server) => server.role === role).sort((a, b) => b.term - a.term);
   const lastTerm = ({log}) => log.at(-1)?.[0] || 0;
@@ -65,9 +67,8 @@ function referenceServers(servers) {
 // Returns the paper's name for a server's configuration: "C_old", "C_old,new" or
 // "C_new". Returns '' if there has been no membership change.
 //
-// The simulator normally supplies the name in `config`. The name can be missing when a
-// Raft rule about joint consensus is disabled. In that case, look for a C_old,new entry
-// in any log, and compare the server's voters with it.
+// The simulator normally supplies the name in `config`. If a scenario disables a rule of joint
+// consensus, it may not. Then deduce the name from a C_old,new entry in any server's log.
 function configNameOf({config, voters}, servers) {
   if (config || !voters) return config;
   const joint = servers.flatMap(({log}) => log.slice(-LATEST)).find((entry) => entry[3]?.newVoters);
@@ -112,9 +113,8 @@ function tallyOf({role, votes, peers, log}) {
 function majoritiesOf(servers) {
   return referenceServers(servers).filter(({learners}) => learners || isInTransition(servers)).map((server) => {
     const {id, role, voters, newVoters, learners, log} = server;
-    // While new servers catch up as learners, the change has not reached C_old,new yet.
-    // The configuration may still be called "C_new" from the previous change. That
-    // would be confusing, so show no name.
+    // Show no name while new servers are still catching up as non-voting members. The name could be
+    // "C_new", left over from the previous change, and suggest that this change is done.
     const name = learners && !newVoters ? '' : configNameOf(server, servers);
     return {id, role, name, voters, newVoters, learners, index: configIndexBefore({log}, log.length + 1), tally: tallyOf(server)};
   });
@@ -123,8 +123,8 @@ function majoritiesOf(servers) {
 const drawChips = (set, filled = 0) => element('span', {class: 'chips'},
   ...idsIn(set).map((id) => element('span', {class: has(filled, id) ? 'filled' : ''}, `S${id}`)));
 
-// Draws the voters of one configuration, with the number that make a majority. If
-// `tally` is given, also shows which of them have voted or stored the entry so far.
+// Draws the voters of one configuration, and says how many are needed for a majority. The optional
+// `tally` marks those that have voted for the candidate, or have stored the leader's last entry.
 function drawMajority(name, set, tally) {
   const size = idsIn(set).length, needed = Math.floor(size / 2) + 1, count = idsIn(set & tally?.set).length;
   const text = tally ? `${tally.what} by ${count} (${needed} needed)` : `A majority is ${needed} of ${size}.`;

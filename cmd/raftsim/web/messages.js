@@ -28,21 +28,19 @@ function messageOf(key, text) {
   return {key: `m${key}`, words, from: Number(from), to: Number(to), look, label, text, description};
 }
 
-// Returns the messages in flight, each with its position on the link between two
-// servers. Each also has `words`, the arguments that select it in a `deliver` or `drop`
-// command.
+// Returns the messages in flight, ready for drawing. In each, `at` says how far the message has
+// travelled, and `words` identifies it in a `deliver` or `drop` command.
 //
-// `delay` is the travel time between neighbouring servers, in ticks. It is undefined if
-// the user delivers messages by hand. The messages are then drawn waiting in line at
-// the receiver.
+// `delay` is the travel time between neighbouring servers, in ticks. Pass undefined if the user
+// delivers messages by hand, to draw them queued at the receiver.
 function messagesOf(messages, delay) {
   const count = view.servers.length;
   const kinds = {}, links = {};
   return messages.map(([number, age, text]) => {
     const message = messageOf(number, text), {words, from, to} = message;
     const nth = kinds[words] = (kinds[words] || 0) + 1, place = links[[from, to]] = (links[[from, to]] || 0) + 1;
-    // Compute the message's travel time as player_network.c does: the servers form a
-    // ring, and each hop takes `delay` ticks.
+    // Servers are drawn in a circle, and a message to a more distant server takes longer. This
+    // formula must match player_network.c.
     const apart = Math.abs(from - to), takes = delay && delay * Math.min(apart, count - apart);
     return {...message, place, words: nth > 1 ? `${words} nth=${nth}` : words,
       // If the user's system asks for reduced motion, a message stays near the middle
@@ -62,11 +60,12 @@ function drawnOf(messages) {
   });
 }
 
-// Computes the timing for the animation of one scenario event, so that a reply leaves
-// when its request arrives. `ways` lists what happened in the event, in order.
+// Schedules the animation of one scenario event, so that a reply leaves when its request arrives.
+// `ways` lists the event's sends, deliveries and role changes, in order.
 //
-// In the result, `waves` says when each message starts and stops moving. `turns` says
-// when each server changes its role, term or votes.
+// Returns two lists:
+//   waves  when each message starts and stops moving
+//   turns  when each server changes its role, term or votes
 function wavesOf(ways) {
   const left = new Map(), waves = [], turns = [];
   let now = 0;
@@ -91,8 +90,8 @@ const serversAt = (servers, turns, time) => servers.map((server) => turns.filter
   .reduce((now, {role = now.role, term = now.term, votes = now.votes, vote = 0}) => ({...now, role, term, votes: votes | vote}), server));
 
 const isCalm = () => matchMedia('(prefers-reduced-motion: reduce)').matches;
-// While messages are being animated, film.end is a function that skips to the end of
-// the animation.
+// The message animation that is running. Calling end() skips to its end. If no animation is
+// running, `end` is undefined.
 const film = {end: undefined};
 
 // Animates the messages of an event, then calls done(). A lost message disappears halfway.

@@ -3,21 +3,22 @@
 
 let ring;
 const time = {isRunning: false, isFlow: false, isReplay: false, speed: 1, due: 0, timer: undefined};
-// The text that describes the current event. `now` is the headline. `before` is the
-// smaller line below it, which often tells what led up to the event. `told` is the
-// simulator's narration of the event, or '' if the narration is not used.
+// The text that describes the current event:
+//   now     the headline
+//   before  the smaller line below it, which often says what led up to the event
+//   told    the simulator's own account of the event, or ''; it can become the next `before`
 const news = {now: '', told: '', before: '', rules: [], place: LAST};
 // BEAT_MS is the real time between two heartbeats at normal playback speed.
 //
-// The playback slider is measured in ticks. An event that takes no time, such as a
-// crash, still needs room on the slider, so it counts as EVENT ticks.
+// EVENT is the width that an instantaneous event, such as a crash, takes up on the playback slider.
+// The slider's unit is one simulated tick.
 const BEAT_MS = 2400, EVENT = 5;
 
 // ---- Narration --------------------------------------------------------------
 
-// Updates the text that describes the current event. Pass `flows` as true if playback
-// has only advanced by a tick. The old text then stays on display, unless the tick
-// brought an important sentence or a safety violation.
+// Updates the text that describes the current event. `flows` is true if playback has only advanced
+// by one tick. The old text then stays, unless something notable happened, such as a safety
+// violation.
 function readNews(flows) {
   const ofLesson = lessonNews();
   if (ofLesson) {
@@ -25,8 +26,8 @@ function readNews(flows) {
     return;
   }
   const isFlow = Boolean(flowHere());
-  // An `expect` command only checks the cluster's state, so describe the event before
-  // it instead.
+  // An `expect` command changes nothing, so there is nothing to describe. Go back to the latest
+  // other command.
   let seen = view;
   for (let i = view.position; seen.event.startsWith('expect') && i > 1;) seen = simulator.look(--i);
   const weight = Math.max(0, ...seen.says.map(([of]) => of));
@@ -42,9 +43,9 @@ function readNews(flows) {
     now, told, place, rules: seen.rules});
 }
 
-// Draws the list of the Raft rules that the current event evaluated. Rules whose
-// condition was false come first, then rules that took effect, and last the routine
-// rules that apply to almost every event.
+// Draws the Raft rules that servers checked during the current event. Rules that did not apply come
+// first, followed by those that did. Routine rules, such as choosing an election timeout, come
+// last.
 function drawWhy(all) {
   const rank = (rule) => (rule.routine ? 2 : rule.taken);
   return [...all].sort((a, b) => rank(a) - rank(b)).map(({servers, place, values, taken, routine}) =>
@@ -71,9 +72,9 @@ function lookAtPlace(place) {
   if (lessonHere() && !isStop()) step(1);
 }
 
-// Returns an array with one element per position of the playback slider. Each element
-// lists the terms of the servers that are leaders at that moment. While a quiz question
-// is unanswered, future positions are left empty so that they do not reveal the answer.
+// Returns which terms have a leader at each position of the playback slider. For example, an
+// element [2, 3] means that the leaders of terms 2 and 3 coexist there. Future positions stay empty
+// while they could give away a quiz answer.
 function termsLed() {
   const led = whole.led.map(([event, count, id, term]) => [placeOf(event, whole.flows[event] ? count : 0), id, term]);
   const moments = Array.from({length: placeOf(whole.end)}, () => []), last = hidesEnd() ? placeOf(view.position) : moments.length;
@@ -87,17 +88,17 @@ function termsLed() {
 // ---- Rendering --------------------------------------------------------------
 
 const told = (verb) => whole.told.filter(([, what]) => what === verb);
-// Returns the scenario's chapters, each as [event number, title]. Normally each `mark`
-// line starts a chapter. A lesson about a Raft rule has an untitled chapter wherever
-// its playback pauses.
+// Returns the scenario's chapters, each as [event number, title]. A line `mark TITLE` in the
+// scenario starts a chapter. The lessons (lesson.js) instead have an untitled chapter wherever
+// playback pauses.
 function chapters() {
   if (lessonHere()) return lessonHere().steps.filter(({pauses}) => pauses).map(({at}) => [at, '']);
   return told('mark').map(([position, , text]) => [position + 1, text]);
 }
 
-// Returns the heading to show for the scenario's current chapter. A chapter's title
-// often gives away the outcome, so it is returned only at the chapter's last event.
-// Before that, the result is just the title's prefix, such as "(c)", or ''.
+// Returns the heading for the current section of the scenario. A title like "(c) S1 crashes" would
+// give away the outcome. So until the section's last event, return only its label "(c)", or '' if
+// it has no label.
 function chapterHere() {
   const all = chapters(), i = all.findLastIndex(([at]) => at <= view.position);
   if (i < 0) return '';
@@ -118,8 +119,8 @@ function clusterHere() {
 function drawSaid() {
   const questions = withAnswers(whole), {position} = view;
   redraw('questions', [questions, position, whole.end], drawQuestions);
-  // A scenario usually explains a quiz answer one event after revealing it. If the user
-  // has answered the question, show that explanation right away.
+  // The explanation of a quiz answer is usually attached to the next event. If the user has just
+  // answered, show that text now too.
   const isTold = questions.some(({known, given}) => known === position && given);
   put(byId('said'), {text: told('say').filter(([at]) => at === position || (isTold && at === position + 1))
     .map(([, , text]) => text).join(' ')});
@@ -131,8 +132,8 @@ function drawTime() {
   byId('back').disabled = view.position === 0;
   byId('next').disabled = isAtEnd();
   byId('undo').disabled = former.length === 0;
-  // At the end of the scenario, playback keeps the cluster running by adding ticks. The
-  // slider just stays at its right end meanwhile, so skip updating it.
+  // Playback continues past the scenario's end, so that the cluster keeps running. The slider then
+  // rests at its right end, and needs no update.
   const slider = byId('position');
   if (!isAtEnd() || slider.value !== slider.max || !time.isRunning) {
     Object.assign(slider, {max: placeOf(whole.end), value: placeOf(view.position, ticks || undefined)});
@@ -226,9 +227,9 @@ function renderAfter() {
 
 // ---- Playback ---------------------------------------------------------------
 
-// The panels that are currently scrolled into view. Two panels are tracked: "stage"
-// shows the servers, and "disks" shows their logs. Playback waits while neither is in
-// view, or while the browser tab is hidden.
+// The ids of the panels that are scrolled into view. Only the drawing of the servers ("stage") and
+// the table of their logs ("disks") count. Playback waits while neither is in view, or while the
+// browser tab is hidden.
 const inSight = new Set(['stage']);
 const isSeen = () => !document.hidden && inSight.size > 0;
 
@@ -276,8 +277,8 @@ function run() {
     pause();
   } else {
     if (lessonHere() && isAtEnd()) look(0);
-    // If the text in the scenario editor is invalid, playback will overwrite it with
-    // the last valid text. Save the invalid text first, so that Undo can restore it.
+    // Playback appends commands to the last valid scenario, and puts the result in the editor. If
+    // the editor holds invalid text, save that text first, so that Undo can restore it.
     if (story !== played) former.push([story, view.position, ticks]);
     Object.assign(time, {isRunning: true, due: 0, isReplay: view.position < whole.end});
     goOnIn(0);
@@ -301,10 +302,11 @@ function jump(event, count) {
   render();
 }
 
-// Returns true if the user built the scenario on display, which then has no title.
+// Returns true if the current scenario is the user's own. Any scenario without a title counts as
+// the user's.
 const isOwn = () => !/^\s*title\s/mi.test(played);
-// The scenario that the user built, and the position in it. They are saved when another
-// scenario is opened, so that the user can return.
+// Lets the user return to their own scenario after opening another. The format is [text, event
+// number, ticks], and the last two are optional.
 let own = [FIRST];
 
 function openText(text) {

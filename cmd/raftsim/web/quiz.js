@@ -1,7 +1,7 @@
 // quiz.js - shows a scenario's quiz questions (recording/quiz.h), and hides whatever would reveal
 // an answer early.
 
-// Maps a quiz question's id to the number of the answer that the user chose, counted from 1.
+// The user's answers, keyed by question id. An answer is the number of a choice, counted from 1.
 const answered = new Map();
 // True if the user asked to see the scenario's text and diagram, which reveal the quiz
 // answers.
@@ -17,9 +17,9 @@ const withAnswers = ({title, questions}) => questions.map((question) => {
 const isOpen = ({given, known}) => !given && view.position < known;
 const hidesEnd = () => !isSpoiled && withAnswers(whole).some(isOpen);
 
-// Returns the number of the event to show after the user answers a quiz question.
-// Normally that is `known`, the event that reveals the answer. If the question is about
-// a server's vote, the function goes back to the event at which the server voted.
+// Returns the number of the event to show after the user answers a quiz question. Normally that is
+// event number `known`, at which the scenario checks the answer. For a question about a vote, it is
+// the event at which the server voted, because that shows the reason.
 function reasonOf({asked, known, what}) {
   const [, id] = /^S(\d+)\.vote$/.exec(what) || [];
   const voteAt = (event) => simulator.look(event).servers[id - 1].vote;

@@ -1,18 +1,22 @@
-// ring.js - draws a cluster, simulated or real, as a ring of servers with messages in flight. Its
-// input is:
+// ring.js - draws a cluster, simulated or real, as a ring of servers with messages in flight.
 //
-// {servers: [{id, name, role, term, timer, of, votes, voters}], links: [{from, to, cut}],
-// client: {server, asked, told, isRead, value, isStale},
-// messages: [{key, from, to, look, label, text, description, at, perTick}]}
+// Its input is an object with four fields:
 //
-// Servers: `timer` is the number of ticks left until a timeout, and `of` is the timer's
-// full length. A simulated server also has `incomingSnapshot`, and the fields from
-// membershipOf() in membership.js.
+// servers: [{id, name, role, term, timer, of, votes, voters}]
+//   timer    the number of ticks left until a timeout
+//   of       the timer's full length
+//   A simulated server also has `incomingSnapshot`, and the fields from membershipOf().
 //
-// Client: `asked` is the request, and `told` is its outcome so far.
+// links: [{from, to, cut}]
 //
-// Messages: `at` is the fraction of its link that a message has travelled, and
-// `perTick` is the fraction that it travels per tick.
+// client: {server, asked, told, isRead, value, isStale}
+//   asked    the request
+//   told     the request's outcome so far
+//
+// messages: [{key, from, to, look, label, text, description, at, perTick}]
+//   look     the CSS class
+//   at       the fraction of the way that the message has travelled
+//   perTick  the fraction that it travels per tick
 //
 // Unknown values are omitted. Text from users is inserted as text, never as HTML.
 
@@ -27,9 +31,10 @@ const RING = {width: 600, height: 540, x: 229, y: 198, radius: 57};
 // style.css uses as classes, are replaced with clearer ones.
 const roleName = (role) => ({asking: 'PreVote', unheard: 'unreachable'}[role] || role);
 
-// Returns the small labels to draw on a server's circle. The upper label names the
-// cluster configuration that the server uses. The lower label shows the progress of a
-// snapshot that it is receiving, or else whether it belongs to C_old, C_new or both.
+// Returns the two small labels on a server's circle. The upper label, such as "uses C_old", names
+// the configuration that the server follows. The lower label, such as "in C_new", names the
+// configurations that have the server as a member. While the server receives a snapshot, the lower
+// label shows the progress instead.
 function badgesOf({uses, belongsTo, incomingSnapshot}) {
   const upper = {text: uses, y: -RING.radius - 2}, lower = {text: belongsTo, y: RING.radius + 4};
   if (incomingSnapshot) {
@@ -52,7 +57,8 @@ function pressed(keys, act) {
 
 const abbreviate = (text) => (text.length > 9 ? `${text.slice(0, 8)}…` : text);
 
-// Describes a client's write with a short label, and with the request and outcome for its tooltip.
+// Returns three texts about a client's write. The page draws `label`, and shows `request` and
+// `outcome` in a tooltip.
 function describeWrite({asked, told}) {
   const write = readable(asked);
   const [status, outcome] = {
@@ -64,8 +70,8 @@ function describeWrite({asked, told}) {
   return {label: `${abbreviate(write)} ${status}`, request: `the write ${write}`, outcome};
 }
 
-// Returns three texts about a client's read. `label` is drawn on the page, and
-// `request` and `outcome` go into its tooltip.
+// Returns three texts about a client's read. The page draws `label`, and shows `request` and
+// `outcome` in a tooltip.
 function describeRead({asked, told, value, isStale}) {
   const key = readable(asked), result = readable(value ?? 'none');
   const [status, outcome] = {
@@ -201,9 +207,9 @@ class Ring {
     element('text', {y: 6}, label));
   }
 
-  // Draws a message on its link. During playback, also starts a browser animation that
-  // moves the message to its receiver. `ms` is the real duration of one simulated tick,
-  // or 0 while playback is paused.
+  // Draws a message between its sender and receiver. During playback, also starts an animation that
+  // moves the message to the receiver. `ms` is the number of milliseconds per simulated tick, or 0
+  // while playback is paused.
   drawMessage(place, {from, to, at, perTick = 0}, ms) {
     const speed = ms && perTick / ms;
     if (speed && place.speed === speed) return; // already animating at this speed

@@ -1,34 +1,35 @@
 // story.js - holds the state of the simulator tab.
 //
-// The state is a scenario: a text with one command per line. Every user action appends
-// a command. The user views the cluster after one of these commands, which is
-// identified by its event number.
+// The state is a scenario, which is a text with one command per line, and a position in it. Every
+// user action appends a command. The commands are also called events, and the position is an
+// event's number.
 //
-// Most commands are shown in a single step. The exception is `run N delay=D`, which
-// runs the cluster for N ticks with message delay D. It is shown tick by tick, so the
-// state also counts the ticks shown so far. The code calls this command a "flow".
+// Most commands are shown in a single step. A command like `run 10 delay=2`, which runs the cluster
+// for 10 ticks, is shown tick by tick. The code calls that kind of command a "flow".
 
 const FIRST = `servers 5
 options paper seed=248 election=30..60 heartbeat=12
 run 10 delay=2
 `;
-// At the end of the scenario, playback keeps the cluster running by adding ticks to a
-// final `run` command. Once that command has this many ticks, playback starts another.
+// The most ticks that the simulator accepts in one `run` command (SCENARIO_MAX_TICKS). To keep the
+// cluster running for longer, playback appends another `run`.
 const MOST_TICKS = 1000;
 
 let simulator;
 // The scenario's text, as the user wrote it.
 let story = '';
-// The text of the scenario on display. It is the user's text (`story`), or the last
-// valid text if the user's has an error.
+// The text of the scenario on display. While the user's edits contain an error, this keeps the last
+// valid version.
 let played = FIRST;
-let whole; // facts about the whole scenario: its length, title, questions and events
+// Facts about the whole scenario: its length, title, questions and events.
+let whole;
 // The cluster state on display, as printed by web_view.c.
 let view;
-// If the current event is a `run N delay=D` command, how many of its N ticks have
-// passed. Otherwise 0.
+// The number of ticks shown so far of a command that is played tick by tick, such as `run 10
+// delay=2`. It is 0 for other commands.
 let ticks = 0;
-const former = []; // the undo stack of [scenario text, event, ticks]
+// The undo stack. Each element is [scenario text, event number, ticks].
+const former = [];
 
 // Classifies the scenario's events, and returns two arrays that are indexed by event
 // number.
@@ -45,18 +46,17 @@ function readEvents(text, {lines}) {
   })};
 }
 
-// Returns the scenario's text, cut off partway through a `run` command (which runs the
-// cluster for some ticks). `flow` gives that command's line number and message delay.
-// In the result, the command runs for only `count` ticks.
+// Returns the scenario's text, cut off partway through the `run` command that `flow` describes. For
+// example, if `count` is 4, `run 10 delay=2` becomes `run 4 delay=2`, and all later lines are
+// dropped.
 const cut = (flow, count) =>
   [...played.split('\n').slice(0, flow.line - 1), `run ${count} delay=${flow.delay}`, ''].join('\n');
 
 const flowHere = () => whole.flows[view.position];
 const isAtEnd = () => view.position === whole.end && ticks >= (flowHere()?.ticks || 0);
 
-// Makes event number `event` the current one, and fetches the cluster's state after it.
-// If the event runs the cluster for several ticks, fetches the state after only `count`
-// of them.
+// Goes to event number `event`, and fetches the cluster's state after it. An event such as `run 10
+// delay=2` lasts several ticks. Pass `count` to stop after that many of them.
 function look(event, count = MOST_TICKS) {
   const flow = whole.flows[Math.min(event, whole.end)];
   ticks = flow ? Math.min(flow.ticks, Math.max(count, 1)) : 0;
@@ -65,8 +65,8 @@ function look(event, count = MOST_TICKS) {
   view = simulator.look(isCut ? LAST : Math.max(0, event));
 }
 
-// Plays a scenario and moves the view to an event. Keeps the previous scenario if the text is
-// invalid or has no servers yet. Returns an error message, or ''.
+// Plays the scenario in `text`, and goes to event number `event`. If `text` is invalid or creates
+// no servers, the previous scenario stays on display. Returns an error message, or ''.
 function load(text, event = LAST, count = MOST_TICKS) {
   const problem = simulator.play(text);
   const seen = problem ? {error: problem, servers: []} : simulator.look(LAST, 0);
@@ -74,7 +74,7 @@ function load(text, event = LAST, count = MOST_TICKS) {
     played = text;
     whole = {...seen, ...readEvents(text, seen)};
     look(Math.min(event, whole.end), count);
-  // The new text is invalid. look() makes the simulator play the last valid text again.
+  // The new scenario is unusable, so put the simulator back to the previous scenario and event.
   } else if (view) look(view.position, ticks || undefined);
   return seen.error || '';
 }
@@ -89,7 +89,8 @@ function tell(problem) {
   byId('problem').textContent = problem.includes('Fig3:') && TRIAL.test(played) ? '' : problem.replace(/^\w+:(\d+):/, 'line $1:');
 }
 
-// Switches to another scenario or position and redraws. A change of scenario can be undone.
+// Shows the scenario in `text` at event number `event`. If that replaces a different scenario,
+// pushes the old one onto the undo stack.
 function change(text, event, count) {
   if (text !== story) former.push([story, view.position, ticks]);
   const problem = load(text, event, count);
@@ -121,8 +122,8 @@ function happen(line) {
 // scenario's last line.
 function undo() {
   const [text, event, count] = former.pop() || [story.trimEnd().replace(/[^\n]*$/, '')];
-  // change() pushes onto the undo stack if `text` differs from `story`. Make them equal
-  // first, so that an undo pushes nothing.
+  // Set the current text first, so that change() sees no edit. Otherwise it would push this undo
+  // onto the undo stack.
   story = text;
   change(text, event, count);
 }
@@ -133,9 +134,8 @@ function undo() {
 // that a reply arrives well before the next heartbeat.
 const usualDelay = () => Math.max(1, Math.round(view.heartbeat / 6));
 
-// Advances playback. A `run` command with a message delay advances by one tick at a
-// time, and any other event is passed in one step. At the end of the scenario, keeps
-// the cluster running by lengthening the final `run` command or appending a new one.
+// Advances playback by one event, or by one tick within a command like `run 10 delay=2`. At the end
+// of the scenario, keeps the cluster running by adding more ticks to the scenario.
 function goOn() {
   const flow = flowHere();
   if (flow && (ticks < flow.ticks || (view.position === whole.end && ticks < MOST_TICKS))) {
@@ -157,9 +157,9 @@ function goOn() {
   }
 }
 
-// Returns true if playback should skip this event. An event with commentary (a `say`
-// line) is never skipped. A lesson about a Raft rule skips all other events. An
-// ordinary scenario skips only checks, such as `expect`.
+// Returns true if playback should pass this event without stopping. Playback always stops at an
+// event that has commentary (a `say` line). In a lesson (lesson.js), it stops nowhere else. In
+// other scenarios, it skips only checks such as `expect`.
 const isSilent = (event) => (whole.checks[event] || Boolean(lessonHere())) && !whole.told.some(([at, verb]) => at === event && verb === 'say');
 const isStop = () => view.position === 0 || view.position === whole.end || !isSilent(view.position);
 
@@ -178,13 +178,15 @@ const scenarios = new Map(); // the text of each built-in scenario, by name
 const titleOf = (name) => /^title +(.*)/m.exec(scenarios.get(name))?.[1];
 const nameHere = () => [...scenarios.keys()].find((name) => scenarios.get(name) === played);
 
-// The view that the page shows, as named after the "&" in its URL. It is '' for the
-// simulator, 'embed' for the simulator embedded in another page, 'live' for the real
-// cluster, and 'figure' for the list of Raft rules.
+// The view that the page shows. The same word follows the "&" in the page's URL:
+//   ''        the simulator
+//   'embed'   the simulator, embedded in another page
+//   'live'    the real cluster
+//   'figure'  the list of Raft rules
 let part = '';
 
-// Returns the URL fragment for the position on display. #fig8@20 means event 20 of the built-in
-// scenario fig8. Any other scenario is included in full.
+// Returns the URL fragment for the scenario and event on display. A built-in scenario appears by
+// name: #fig8@20 is event 20 of fig8. For a custom scenario, the fragment contains the whole text.
 function linkHere() {
   const name = nameHere(), at = isAtEnd() && !name ? '' : `@${view.position}${ticks ? `.${ticks}` : ''}`;
   return `#${name || encodeURIComponent(story.replace(/\n?$/, '\n'))}${at}`;
@@ -192,9 +194,11 @@ function linkHere() {
 
 const decodeLink = (text) => { try { return decodeURIComponent(text); } catch { return undefined; } };
 
-// Parses the URL fragment into {text, event, count, problem}: a scenario, the event and
-// tick to show, and any error message. Returns undefined if the URL has no scenario. If
-// the link was cut short, the scenario consists of the lines that are complete.
+// Parses the URL fragment. Returns undefined if it has no scenario, and otherwise:
+//   text     the scenario; if the link was cut short, only its complete lines
+//   event    the number of the event to show
+//   count    how many ticks of that event to play
+//   problem  an error message, if any
 function readLink() {
   const [, text, event, count] = /^#?(.*?)(?:@(\d+)(?:\.(\d+))?)?$/.exec(location.hash.split('&')[0]);
   if (!text) return undefined;
@@ -215,9 +219,8 @@ function readLink() {
 // scenario and position, so that it can be shared. Private state, such as quiz answers,
 // is saved in sessionStorage instead.
 let address = location.hash;
-// The value that `address` had before its last change. After a reload, the saved state
-// is restored only if it belongs to the URL. A reload that begins just as the URL
-// changes still loads the old URL, so both values must be accepted.
+// The page's previous URL fragment. Suppose that the user reloads just as the page updates its URL.
+// The browser then loads the old URL, and the page must still recognize its saved state.
 let previousAddress = address;
 
 function showLink() {
@@ -230,7 +233,7 @@ function showLink() {
 function save() {
   const all = {address, previousAddress, text: story, event: view.position, count: ticks, former: former.slice(-30),
     answered: [...answered], reached: [...reached], isRunning: time.isRunning};
-  try { sessionStorage.setItem('raft', JSON.stringify(all)); } catch { /* storage is blocked, so a reload restores only the URL */ }
+  try { sessionStorage.setItem('raft', JSON.stringify(all)); } catch { /* the browser forbids sessionStorage, so this state is lost on reload */ }
 }
 
 function readSaved() {
