@@ -21,8 +21,9 @@ $(B)/page.html: $(wildcard $(PAGE)/* tests/scenarios/*.raft docs/labs.md) \
 	$(call SAY,PAGE)
 	$(Q)sh $(PAGE)/assemble.sh $(PAGE)/core.wasm > $@
 
-# raftd embeds the same HTML and serves it at `GET /`. The appended <template> element
-# tells the JavaScript that it is served by a live server.
+# Turns page.html into a C array, which raftd serves at `GET /`. A <template> element is
+# appended to this copy. When the page's scripts find that element, they know that they
+# are talking to a real server.
 $(B)/page.c: $(B)/page.html
 	$(Q){ echo 'extern const unsigned char page_html[];'; \
 		echo 'const unsigned char page_html[] = {'; \

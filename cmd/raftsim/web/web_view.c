@@ -49,8 +49,8 @@ static void put_network(FILE *out, const struct cluster_state *now)
 
 /* ---- The client ---------------------------------------------------------- */
 
-/* The name of each outcome of a request, indexed by enum player_outcome. Index
- * 0 means that the client is still waiting. */
+/* What the client has been told about its request, indexed by enum
+ * player_outcome. A client that is still waiting has been told "nothing". */
 static const char *const outcome_names[] = {"nothing", "done", "refused",
                                             "unknown"};
 
@@ -196,13 +196,14 @@ static void put_sentences(FILE *out, const struct timeline *timeline)
     fputc(']', out);
 }
 
-/* Prints a JSON list of what happened during the current event, in order, so
- * that the web UI can animate it. Each element is an array, whose length tells
- * what it describes:
+/* Prints the steps of the current event in order, as a JSON list for the web UI
+ * to animate. Each step is an array of one, three or four elements:
  *
- *   [number]                  message `number` was sent
- *   [number, arrived, text]   that message was delivered (1) or lost (0)
- *   [0, id, role, term]       the state of server `id` changed */
+ * - [number]: the message with this number was sent.
+ * - [number, arrived, text]: the message was delivered (arrived = 1) or lost
+ *   (arrived = 0). `text` describes the message.
+ * - [0, id, role, term]: server `id` changed state. The message number is 0,
+ *   because this step is not a message. */
 static void put_ways(FILE *out, const struct timeline *timeline)
 {
     enum { MAX_EVENTS = 200 };
@@ -234,9 +235,11 @@ static void put_ways(FILE *out, const struct timeline *timeline)
     fputc(']', out);
 }
 
-/* Prints two JSON fields about the scenario's text. "lines" gives each event's
- * line number. "told" lists the scenario's headings and commentary, each with
- * the number of the event that it follows. */
+/* Prints two JSON fields that link the events to the scenario's text:
+ *
+ * - "lines" holds the line number of each event.
+ * - "told" holds the narration, that is, the headings and commentary. Each item
+ *   starts with the number of the preceding event. */
 static void put_lines(FILE *out, const struct timeline *timeline)
 {
     const char *separator = "";
@@ -262,9 +265,11 @@ static void put_lines(FILE *out, const struct timeline *timeline)
     fputc(']', out);
 }
 
-/* Prints each moment at which a server became leader or stopped being leader,
- * as [event number, ticks since the start of that event, server id, term]. The
- * term is 0 if the server stopped being leader. */
+/* Prints each moment at which a server gained or lost leadership, as [event,
+ * ticks, server id, term]. The term is 0 for a loss.
+ *
+ * An event such as `run` can last many ticks, so `ticks` says how far into the
+ * event the change happened. */
 static void put_leads(FILE *out, const struct recording *recording)
 {
     fputs(",\"led\":[", out);

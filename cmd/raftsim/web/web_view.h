@@ -14,9 +14,9 @@
 struct web_view {
     struct scenario *scenario; /* NULL until a scenario is played */
     struct timeline timeline;
-    /* True if web_view_advance_and_print() ran extra ticks, but could not add
-     * them to the scenario's last command. The simulation then no longer
-     * matches the scenario, so the next web_view_play() must start from the
+    /* True if the simulation has run for longer than the scenario says. That
+     * happens if web_view_advance_and_print() is called when the last command
+     * is not `run N delay=D`. The next web_view_play() must then start from the
      * beginning. */
     bool is_ahead;
 };
@@ -39,10 +39,11 @@ void web_view_close(struct web_view *web_view);
 void web_view_print(FILE *out, struct web_view *web_view, size_t position,
                     size_t max_entries);
 
-/* Runs the cluster for `ticks` more ticks. The scenario must end with `run N
- * delay=D` (run for N ticks, with message delay D). Prints the same JSON as
- * web_view_print(), but lists only the messages and rules from the new
- * ticks. */
+/* Runs the cluster for `ticks` more ticks. The scenario's last command must be
+ * `run N delay=D`, because this function works by adding `ticks` to N.
+ *
+ * Prints the same JSON as web_view_print(), but lists only the messages and
+ * rules from the new ticks. */
 void web_view_advance_and_print(FILE *out, struct web_view *web_view,
                                 uint64_t ticks, size_t max_entries);
 

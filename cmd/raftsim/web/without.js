@@ -1,15 +1,16 @@
-// without.js - lets the user see what happens when one of Raft's rules is disabled. It
-// draws the checkbox that turns the rule on and off. It also searches random scenarios
-// for one that violates a safety property (Figure 3 of the Raft paper) without the
-// rule. The handwritten example for each rule is played by lesson.js.
+// without.js - shows what goes wrong when one of Raft's rules is disabled.
+//
+// This file draws the checkbox that turns a rule on and off. It also searches random scenarios for
+// a violation of a safety property (Figure 3 of the Raft paper). The handwritten examples are
+// played by lesson.js instead.
 
-// The page can disable a Raft rule, and try random scenarios until one violates safety.
-// These are the rules for which that soon succeeds. The other rules protect only
-// liveness, or matter only for events that the search does not generate, such as reads.
+// The Raft rules for which the random search is offered. With any one of them disabled, the search
+// soon finds a safety violation. The other rules protect only liveness, or concern events that the
+// search never generates, such as reads.
 const SEARCHABLE = ['RV_2', 'CND_2', 'UP_1', 'LDR_4', 'CM_1', 'PS_1', 'AE_1', 'AE_2', 'AE_3'];
-// Matches a scenario line such as "options paper without=RV_2", which disables a Raft
-// rule ("with=" keeps it enabled). It captures the start of the line, the word "with"
-// or "without", and the rule's name.
+// Matches the scenario line that puts a Raft rule on trial: "options ... without=RULE" disables the
+// rule, and "options ... with=RULE" keeps it enabled. The three groups capture the start of the
+// line, the word "with" or "without", and the rule's name.
 const TRIAL = /^( *options\b[^#]*? )(with|without)=([\w.]+)/im;
 
 const otherVariant = (text) =>
@@ -17,10 +18,9 @@ const otherVariant = (text) =>
 
 const ruleOf = (tag) => [...rules.values()].find((rule) => rule.tag === tag.toUpperCase().replace('.', '_'));
 
-// Generates a random scenario with five elections, in which the Raft rule `tag` is
-// disabled. Each new leader may accept a write, have its messages lost or delayed, and
-// crash. The simulator skips any impossible command, such as restarting a running
-// server.
+// Generates a random scenario with five elections. `tag` names the Raft rule to disable, such as
+// 'RV_2'. Each election is followed by a random mix of writes, network faults and crashes. The
+// simulator skips any impossible command, such as restarting a running server.
 //
 // `any` is a function that picks a random element of a list.
 function randomScenario(tag, any) {
@@ -43,7 +43,8 @@ async function harmOf(player, lines) {
   return player.play(`${lines.join('\n')}\n`) ? undefined : /Fig3:\w+/.exec(player.look(LAST, 1).error)?.[0];
 }
 
-// Shrinks a scenario by removing one line at a time, as long as the same property is violated.
+// Shrinks a scenario that violates the safety property `harm`. Tries removing each line in turn,
+// and keeps the shorter scenario if it still violates that property.
 async function shorten(player, lines, harm) {
   for (let i = lines.length - 1; i > 1; i--) {
     const less = lines.filter((_, k) => k !== i);
@@ -85,7 +86,8 @@ async function goWithout(tag, seed = Date.now() % 1e9 + 1) {
     }
     put(byId('now'), {text: `Searching for a safety violation: tried ${countScenarios(count)} without this rule …`});
     await new Promise((done) => { setTimeout(done); });
-    // Abandon the search if the user has moved on to something else.
+    // Stop looking for a violation if the user has started another search or playback. Also stop if
+    // the user has changed the scenario, left this view, or opened a dialog.
     if (goWithout.player !== player || time.isRunning || played !== before || byId('play').hidden || document.querySelector('dialog[open]')) return;
   }
   const found = await shorten(player, lines, harm);
@@ -111,14 +113,14 @@ function switchRule() {
   return render();
 }
 
-// Returns the "Find another example" button for a Raft rule, as a list of one element.
-// The list is empty if the random search does not support that rule.
+// Makes the button that searches random scenarios for a safety violation, with the Raft rule `tag`
+// disabled. Returns [button], or [] if that rule is not in SEARCHABLE.
 const searchButton = (tag) => (SEARCHABLE.includes(tag)
   ? [element('button', {class: 'link', 'data-search': tag, click: () => goWithout(tag)}, 'Find another example')] : []);
 
-// If the scenario has the option with=RULE or without=RULE, draws that Raft rule's text
-// with a checkbox that turns the rule on and off. The text is struck out while the rule
-// is disabled.
+// Draws a checkbox that turns one Raft rule on and off, labeled with the rule's text. The label is
+// struck out while the rule is off. The scenario chooses the rule with the option `with=RULE` or
+// `without=RULE`. If it has neither option, nothing is drawn.
 function drawSwitch(text = played) {
   const [, , variant, name] = TRIAL.exec(text) || [], isLesson = text === played && Boolean(lessonHere());
   redraw('switch', [variant, name, isLesson], () => {
@@ -134,10 +136,9 @@ function drawSwitch(text = played) {
 // Returns a sentence that names a violated property of Figure 3, and says what the property requires.
 const violationText = (place) => `This violates ${rules.get(place).says.replace(': ', ', which requires that ')}`;
 
-// If disabling a Raft rule has caused a safety violation at the event on display,
-// returns two sentences. The first says what went wrong. The second names the violated
-// property of Figure 3, and is '' if none applies. Without a violation, returns a falsy
-// value.
+// Describes the safety violation at the event on display, in a scenario that runs with a Raft rule
+// disabled. Returns two sentences: what went wrong, and which property of Figure 3 was violated (''
+// if none applies). Returns a falsy value if there is no violation.
 function harmHere() {
   if (showsDamage() && lessonHere().kind === 'Safety') return [lessonStepAt(view.position).text, violatedProperty()];
   const [, place, what] = (TRIAL.test(played) && isAtEnd() && /(Fig3:\w+): (.*)/.exec(whole.error)) || [];

@@ -14,10 +14,12 @@
     __attribute__((export_name(#name))) type name parameters; \
     type name parameters
 
-/* Defines a function that returns text to JavaScript. `print` is a C statement
- * that writes the text to the stream `out`. JavaScript receives the text's
- * address, and gets its length from answer_bytes(). The text stays valid until
- * the next call of such a function. */
+/* Defines a function that returns text to JavaScript. The function opens an
+ * in-memory stream named `out`, runs the statement `print`, and returns
+ * whatever was written to `out`.
+ *
+ * JavaScript gets the text's length from answer_bytes(). The next call to any
+ * ANSWER function frees the text. */
 #define ANSWER(name, parameters, print)       \
     FOR_PAGES(const char *, name, parameters) \
     {                                         \
@@ -74,9 +76,11 @@ static void play_scenario(FILE *out)
     fputs(error.text, out);
 }
 
-/* Plays the scenario text that JavaScript has copied into the buffer from
- * room(). Returns "" on success. If the text cannot be parsed, returns the
- * error message and keeps the previous scenario. */
+/* Plays a scenario. JavaScript must first call room() to allocate a buffer, and
+ * copy the scenario's text into that buffer.
+ *
+ * Returns "" on success. If the text cannot be parsed, returns the error
+ * message and keeps the previous scenario. */
 ANSWER(play, (void), play_scenario(out))
 
 /* Returns JSON for the event at `position`, or for the last event if the
@@ -85,8 +89,8 @@ ANSWER(look, (size_t position, size_t max_entries),
        web_view_print(out, &module.web_view, position, max_entries))
 
 /* Runs the cluster for `ticks` more ticks, and returns its new state as JSON.
- * The scenario must end with `run N delay=D` (run for N ticks, with message
- * delay D). */
+ * The scenario's last command must be `run N delay=D`, because this function
+ * works by adding `ticks` to N. */
 ANSWER(go_on, (size_t ticks, size_t max_entries),
        web_view_advance_and_print(out, &module.web_view, ticks, max_entries))
 
