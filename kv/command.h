@@ -31,11 +31,12 @@ enum kv_operation_type {
     KV_PUT = 1,
     KV_DELETE = 2,
 
-    /* Only a transaction may combine the following types with other operations.
-     * In any other command, such an operation must stand alone. */
+    /* One log entry can hold many KV_PUT and KV_DELETE operations. An operation
+     * of the types below needs an entry to itself, unless it is part of a
+     * transaction. */
 
-    /* Like KV_PUT, but leaves the key untouched if its value, value type and
-     * flags would stay the same. */
+    /* Stores a value, unless the key already has the same value, value type and
+     * flags. KV_PUT, in contrast, always counts as a change to the key. */
     KV_SET = 3,
     /* Compare-and-set: performs KV_SET only if the key was last changed at the
      * log index that the operation specifies. An index of 0 means that the key
@@ -68,8 +69,8 @@ enum kv_operation_type {
     /* Succeeds if the key exists and was last changed at the log index that the
      * operation specifies. */
     KV_CHECK_INDEX = 14,
-    /* Succeeds if the key exists and is locked by the operation's session. If
-     * the operation's session id is 0, the key must be unlocked instead. */
+    /* Succeeds if the key exists and is locked by the operation's session. With
+     * a session id of 0, succeeds if the key exists and has no lock. */
     KV_CHECK_SESSION = 15,
     KV_CHECK_MISSING = 16
 };
@@ -80,13 +81,14 @@ enum kv_tag { KV_TEXT = 0, KV_JSON = 1 };
 
 struct kv_operation {
     enum kv_operation_type type;
-    enum kv_tag tag;    /* the type of the value */
+    enum kv_tag tag;    /* whether `value` is plain text or JSON */
     const uint8_t *key; /* up to KV_MAX_KEY_BYTES bytes, none of them NUL */
     size_t key_bytes;
     const uint8_t *value; /* the value to store; may be empty */
     size_t value_bytes;
-    /* KV_PUT and KV_DELETE do not use the following fields. A field that the
-     * operation's type does not use must be 0. */
+    /* The next three fields are not encoded for KV_PUT and KV_DELETE, so
+     * storing flags requires KV_SET or a similar type. Unused fields must be
+     * 0. */
     uint64_t flags; /* an opaque number that the client stores with the value */
     /* The expected log index of the key's last change. Used by KV_CAS,
      * KV_DELETE_CAS and KV_CHECK_INDEX. */
@@ -124,8 +126,8 @@ size_t kv_command_size(const struct kv_command *command);
 void kv_command_encode(const struct kv_command *command, uint8_t *bytes);
 
 /* Returns the log entry type for an encoded command. Each format version has
- * its own entry type, so that older servers reject entries that they cannot
- * decode. */
+ * its own entry type. A server refuses to store an entry of unknown type, so an
+ * older server never accepts a command that it cannot decode. */
 enum raft_entry_type kv_command_entry_type(const uint8_t *bytes);
 
 /* An iterator over the operations of an encoded command. The reader borrows the

@@ -100,9 +100,9 @@ void kv_mutate_put_key(struct kv *kv, struct kv_pair *pair,
     kv_mutate_put(kv, pair);
 }
 
-/* Removes all matching keys at once, without visiting each one, because a
- * prefix may match millions. For a prefix, kv_apply_step() later releases the
- * locks on the removed keys, a few at a time. */
+/* A prefix may match millions of keys, so they are cut out of the tree without
+ * being visited. Client sessions may have locked some of those keys.
+ * kv_apply_step() releases those locks later, a few at a time. */
 void kv_mutate_remove_keys(struct kv *kv, const struct kv_range *range)
 {
     const struct kv_span span = kv_span_of(kv->root, range);

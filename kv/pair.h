@@ -16,22 +16,26 @@
 /* The header common to both kinds of tree item: pairs, which are the leaves,
  * and inner nodes (tree.c). */
 struct kv_item {
-    /* Links this item into a list: either the list of items to be freed, or the
-     * list from which a tree is being built. */
+    /* The next item in a linked list. An item is on a list while it waits to be
+     * freed, or while kv_tree_build() turns sorted items into a tree. */
     struct kv_item *next;
     /* The reference count. References are held by parent nodes, by any list
      * that contains the item, and by code that is using the item. */
     atomic_uint owners;
-    uint8_t height; /* height in the tree; 0 means that the item is a pair */
+    /* Height above the tree's leaves. A leaf, which is a key-value pair, has
+     * height 0. */
+    uint8_t height;
 };
 
 /* A key, its value and its metadata. The fields that a lookup reads are placed
- * next to the key, for cache locality. */
+ * next to the key, for cache locality.
+ *
+ * The oldest command format (version 1) cannot set lock_index, session or
+ * flags. Those fields stay 0 until a newer command is applied. */
 struct kv_pair {
-    /* The fields lock_index, session and flags are 0 as long as only version 1
-     * commands have been applied, because that format cannot set them. */
     raft_index create_index; /* log index of the entry that created the key */
-    /* Number of times that a session has acquired the key's lock. */
+    /* How many times the key has been locked, by any session. Despite its name,
+     * this is not a log index. */
     uint64_t lock_index;
     uint64_t session; /* id of the session that holds the lock; 0 if unlocked */
     uint64_t flags; /* an opaque number that the client stores with the value */
@@ -46,7 +50,8 @@ struct kv_pair {
     uint8_t bytes[]; /* the key, then the value, then a terminating NUL */
 };
 
-/* Returns the pair that contains `item`, which must be a leaf. */
+/* Converts a leaf of the tree to the struct kv_pair in which it is embedded.
+ * `item` must not be an inner node. */
 static inline struct kv_pair *kv_pair_of(const struct kv_item *item)
 {
     return (struct kv_pair *)((char *)item - offsetof(struct kv_pair, item));
@@ -61,8 +66,8 @@ struct kv_pair *kv_pair_create(const struct kv_operation *put,
 /* Returns a pointer to the value inside the pair. */
 const uint8_t *kv_pair_value(const struct kv_pair *pair);
 
-/* How a pair's key sorts relative to a search key. Keys are compared as
- * unsigned bytes. */
+/* How a stored key sorts relative to the key being searched for. Keys are
+ * compared as unsigned bytes. */
 enum kv_order {
     KV_BEFORE = -1,
     KV_SAME = 0,
@@ -76,8 +81,9 @@ enum kv_order {
 enum kv_order kv_pair_compare(const struct kv_pair *pair, const uint8_t *key,
                               size_t key_bytes);
 
-/* Returns a hash of everything in the pair except its log indexes. Equal pairs
- * thus have equal hashes, no matter which entries wrote them. */
+/* Returns a hash of the key, the value and their metadata. The hash leaves out
+ * create_index and changed_index, so it does not depend on which log entries
+ * wrote the pair. */
 uint64_t kv_pair_hash(const struct kv_pair *pair);
 
 #endif

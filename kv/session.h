@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: MIT
  *
- * session.h - client sessions (section 8), and how the map stores them.
+ * session.h - client sessions (section 8), and how the key-value store keeps
+ * them.
  *
- * A session ensures that a client's retried write is executed only once. It can
- * also lock keys. Its settings never change.
+ * A session ensures that a client's retried write is executed only once. A
+ * client can also use its session to lock keys.
  *
- * Log entries create and end sessions. The state machine never reads a clock,
- * so the leader appends an entry to end an expired session.
+ * One log entry creates a session and fixes its settings, such as its time to
+ * live. Another entry ends it. The state machine never reads a clock, so the
+ * leader appends that entry when the session expires.
  *
  * Any thread may call these functions. */
 #ifndef KV_SESSION_H
@@ -33,26 +35,27 @@ struct kv_session {
     const char *delayed;
 };
 
-/* After a session ends, nobody may lock its keys for a while. This waiting
- * period is called a lock-delay.
+/* The text that marks a dummy session, which serves as a timer.
  *
- * The map stores a lock-delay as a pseudo-session, whose id clients never
- * learn. A lock-delay is thus saved in snapshots, and expires, just like a
- * session.
+ * After a client's session ends, nobody may lock its keys for a while. This
+ * waiting period is called a lock-delay. It is stored as a dummy session, so
+ * that it is saved in snapshots and expires like any session. Clients never
+ * learn the dummy's id.
  *
- * A pseudo-session is recognized by its description (`about`). The description
- * consists of the text below and then the affected keys, each followed by a
- * NUL. The text makes older releases show a session named "lock-delay". */
+ * The dummy's description (kv_session.about) holds this text and then the
+ * affected keys, each followed by a NUL. Older servers display it as a session
+ * named "lock-delay". */
 #define KV_DELAY_TEXT "{\"Name\":\"lock-delay\""
 
-/* Encodes a session's fixed-size settings. They form the first part of the
- * value of a KV_SESSION_CREATE operation. The caller appends the session's
- * description (`about`). */
+/* Encodes a session's fixed-size settings, such as its time to live. To build
+ * the value for a KV_SESSION_CREATE operation, append the free-form description
+ * (session->about) to these bytes. */
 void kv_session_encode(const struct kv_session *session,
                        uint8_t bytes[KV_SESSION_BYTES]);
 
-/* Decodes a session from the key and value that kv_read() passes to its
- * callback. The result points into the value. */
+/* Decodes a session, which is stored as an internal key-value pair. Pass the
+ * key and value as they come from kv_read(). The result points into the
+ * value. */
 struct kv_session kv_session_of(const uint8_t *key,
                                 const struct kv_value *value);
 
@@ -72,9 +75,12 @@ enum kv_internal_kind {
      * The client's key is appended to the record's key. The record has no
      * value. */
     KV_INTERNAL_LOCK = 'h',
-    /* An internal record of a session's latest write, used to detect retries.
-     * It stores the write's sequence number in the pair's `flags` field, the
-     * result in `lock_index`, and the log index in `changed_index`. */
+    /* A record of a session's latest write, used to detect retries. The record
+     * reuses three fields of struct kv_pair:
+     *
+     * - `flags` holds the write's sequence number.
+     * - `lock_index` holds its result.
+     * - `changed_index` holds its log index. */
     KV_INTERNAL_SEQUENCE = 'n',
     /* An internal record that holds a session's settings and description.
      * kv_session_of() decodes it. */
@@ -83,15 +89,14 @@ enum kv_internal_kind {
 
 struct kv_internal_range {
     uint8_t key[KV_SESSION_KEY_BYTES];
-    /* The key range. It points into the `key` field above, so a copy of the
-     * range is valid only as long as this struct is. */
+    /* Selects the session records to read or watch. range.key points into this
+     * same struct, so a copy of `range` must not outlive the struct. */
     struct kv_range range;
 };
 
-/* Builds the range of keys under which the map stores one kind of data about
- * session `id` (see enum kv_internal_kind). If `id` is 0, the range includes
- * that kind of data for all sessions. The range can be passed to kv_read() or
- * watched. */
+/* Builds a key range that selects a session's internal records, for kv_read()
+ * or for a watch. For example, KV_INTERNAL_LOCK selects the locks that session
+ * `id` holds. An `id` of 0 stands for all sessions. */
 void kv_internal_range(enum kv_internal_kind kind, uint64_t id,
                        struct kv_internal_range *range);
 

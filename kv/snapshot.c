@@ -71,11 +71,11 @@ static bool put_header(struct writer *w)
     return put(w, bytes, snapshot_header_bytes(of->version));
 }
 
-/* Writes one pair to the snapshot.
+/* Writes one key-value pair to the snapshot.
  *
- * After kv_snapshot_rebase(), a client's key is written as if it last changed
- * at log index `moved_to`. Internal session records keep their own index,
- * because a retried write must get the same index in its response as before. */
+ * A snapshot that seeds a new cluster gives all clients' keys the same
+ * changed_index (see kv_snapshot_rebase()). The records of sessions keep their
+ * old index, because a retried write must get the same response as before. */
 static bool put_pair(void *context, const struct kv_pair *pair)
 {
     struct writer *w = context;

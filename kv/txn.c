@@ -33,12 +33,13 @@ void kv_txn_free(struct kv_txn *txn)
     }
 }
 
-/* Cleans up after a transaction that deleted a key prefix. Each deleted key
- * that was locked has left behind an internal record of its lock. Removing all
- * these records at once could delay heartbeats, so each call handles one key.
+/* The store keeps a separate record for each lock that a client holds. Deleting
+ * keys by prefix leaves their lock records behind. Removing all of those at
+ * once could delay heartbeats, so each call handles one key.
  *
- * Nobody can notice the leftover records. A transaction's operations never read
- * them, and readers see the old map until the cleanup is complete. */
+ * The delay is invisible to clients. Transactions never read lock records, and
+ * other readers see the state from before the transaction until the cleanup
+ * ends. */
 bool kv_txn_release_next_lock(struct kv *kv)
 {
     struct kv_deleted_tree *const tree =
@@ -50,8 +51,9 @@ bool kv_txn_release_next_lock(struct kv *kv)
         const struct kv_pair *const current =
             kv_tree_find(kv->root, key.key, key.key_bytes);
 
-        /* Release the deleted key's lock, unless the same session has locked
-         * the key again later in the transaction. */
+        /* Remove the record of the deleted key's lock. However, the transaction
+         * may have re-created the key and locked it for its previous holder. In
+         * that case the record is still needed. */
         if (current == NULL || current->session != deleted->session) {
             kv_mutate_unlock(kv, deleted->session, &key);
         }
@@ -154,13 +156,12 @@ enum kv_result kv_txn_apply(struct kv *kv, struct kv_command_reader reader)
         kv_txn_drop_deleted_trees(kv);
     }
     kv->rest.is_left = kv->deleted_tree_count > 0;
-    /* On a rollback, take the items that the transaction removed back off the
-     * list of items to be freed (kv->gone). They are about to be part of the
-     * map again. If one stayed on the list, a later write could add it a second
-     * time and corrupt the list.
+    /* A rollback puts the items that the transaction removed back into the
+     * tree, so they must leave the garbage list (kv->gone). Otherwise a later
+     * write could add one of them a second time, and corrupt the list.
      *
-     * kv_tree_free() does not free these items, because the tree `before` still
-     * refers to them. */
+     * Despite its name, kv_tree_free() only unlinks these items here, because
+     * the old tree (`before`) still refers to them. */
     while (!holds && kv->gone != gone_before) {
         kv->gone = kv_tree_free(kv->gone, 1);
     }

@@ -3,10 +3,12 @@
  * txn.h - transactions: lists of operations that are applied atomically, with a
  * result for each operation.
  *
- * The results are not stored anywhere, so a caller must register for them in
- * advance. It chooses a number, the ticket, and puts it in the transaction's
- * log entry. It then calls kv_txn_begin() with the same ticket, before this
- * server applies the entry.
+ * The results are available only to a caller that asks for them in advance:
+ *
+ * 1. Choose a number, the ticket, and put it in the transaction's log entry.
+ * 2. Before the entry is applied, pass a struct kv_txn with the same ticket to
+ *    kv_txn_begin().
+ * 3. Once the entry is applied, read the results from that struct.
  *
  * Any thread may call these functions. */
 #ifndef KV_TXN_H
@@ -22,11 +24,12 @@ enum { KV_TXN_READ_BYTES = 8 << 20, KV_TXN_PAIR_BYTES = 200 };
 
 struct kv_txn_result {
     enum kv_result result;
-    /* A counted reference to the data that the operation returns.
+    /* A counted reference to the data that the operation returns. Read it with
+     * kv_txn_each().
      *
-     * For a read by prefix (KV_GET_TREE), the data is the pairs at positions
-     * `span` in the tree with this root. For any other operation, this is the
-     * key's pair after the operation, or NULL if the key is missing. */
+     * Usually this is one key-value pair as the operation left it, or NULL if
+     * the key is missing. For KV_GET_TREE it is the root of a whole tree, and
+     * `span` selects the matching pairs. */
     struct kv_item *held;
     struct kv_span span;
 };
@@ -46,7 +49,8 @@ struct kv_txn {
  * kv_txn_end(). */
 void kv_txn_begin(struct kv *kv, struct kv_txn *txn);
 
-/* Unregisters a transaction. Its results stay valid until kv_txn_free(). */
+/* Undoes kv_txn_begin(), so that `txn` no longer waits for results. Any results
+ * that it has received stay valid until kv_txn_free(). */
 void kv_txn_end(struct kv *kv, struct kv_txn *txn);
 
 /* Runs a read-only transaction on the current map, without a log entry, and

@@ -85,8 +85,9 @@ static bool is_within(const struct kv_range *range,
            (range->key_bytes == outer->key_bytes && !range->is_prefix);
 }
 
-/* Returns true if the watch must be notified of the current log entry's change
- * to `range`. */
+/* Returns true if `watch`, a request to be notified of changes, must fire now.
+ * `range` is the key or prefix that has just been written, or is being
+ * deleted. */
 static bool affects(const struct kv *kv, const struct kv_range *range,
                     const struct kv_watch *watch)
 {
@@ -96,9 +97,9 @@ static bool affects(const struct kv *kv, const struct kv_range *range,
     if (is_within(range, &watch->range)) {
         return true;
     }
-    /* The remaining case is the deletion of a prefix (`range`) that contains
-     * everything the watch covers (watch->range). That deletion affects the
-     * watch only if at least one watched key exists. */
+    /* A deleted prefix may be wider than the watched range. Suppose that "a/"
+     * is deleted while a client watches "a/b". The client is notified only if a
+     * key that it watches exists. */
     return is_within(&watch->range, range) &&
            kv_first(kv->root, kv_span_of(kv->root, &watch->range)) != NULL;
 }
@@ -118,7 +119,8 @@ static void notify_bucket(const struct kv *kv,
     }
 }
 
-/* Calls notify_bucket() for every bucket of the table. */
+/* Goes through a whole hash table of watches, and notifies those affected by a
+ * change to `range`. Notifies all of them if `range` is NULL. */
 static void notify_table(const struct kv *kv,
                          const struct kv_watch_table *table,
                          const struct kv_range *range)
