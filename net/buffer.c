@@ -24,9 +24,10 @@ uint8_t *net_buffer_reserve(struct net_buffer *buffer, size_t byte_count)
         return NULL;
     }
     /* The code below makes room by moving the contents to the front of the
-     * buffer. Grow the buffer first if that would not make enough room. Also
-     * grow it if the contents are larger than the gap in front of them, to
-     * avoid copying much data again and again for little gain. */
+     * buffer. Grow the buffer first if that move would free too little space.
+     *
+     * Also grow it if the move would copy more bytes than it frees. Otherwise a
+     * nearly full buffer would be copied again and again. */
     if (buffer->start < count || byte_count > buffer->capacity - count) {
         size_t capacity = buffer->capacity;
 

@@ -21,8 +21,9 @@ bool net_switch_is_pending(const struct net_peer *peer)
            peer->connection.switch_requested;
 }
 
-/* We may have asked this peer to leave its cluster and join ours. If the new
- * `target` changes that request, cancel the old request and forget any
+/* We may have asked this peer to leave its cluster and join ours. That request
+ * becomes obsolete if `target` names a different server, or has a different
+ * request_switch flag. In that case, cancel the request and forget any
  * refusal. */
 void net_switch_retarget(struct net *net, struct net_peer *peer,
                          const struct net_target *target)
@@ -47,9 +48,8 @@ void net_switch_retarget(struct net *net, struct net_peer *peer,
 /* Asks a peer to leave its cluster and join ours, if the application has set
  * net_target.request_switch for that peer.
  *
- * Returns NULL if the request has been sent, now or earlier. The connection
- * then stays open for the reply, until the handshake times out. Otherwise
- * returns the reason to close the connection. */
+ * Returns the reason to close the connection, or NULL if we are now waiting for
+ * the peer's reply. That wait ends when the handshake times out. */
 const char *net_switch_send_request(struct net *net, struct net_peer *peer)
 {
     struct net_connection *const connection = &peer->connection;
@@ -58,8 +58,8 @@ const char *net_switch_send_request(struct net *net, struct net_peer *peer)
         return net_reason_foreign_cluster;
     }
     if (connection->protocol_version < frame_version_of(FRAME_SWITCH_CLUSTER)) {
-        /* The peer's protocol version is too old for a request to change
-         * clusters, so treat the request as declined. */
+        /* The peer is too old to understand a request to leave its cluster and
+         * join ours. Act as if it had declined. */
         peer->declined = true;
     }
     if (peer->declined) {
@@ -78,7 +78,7 @@ const char *net_switch_on_declined(struct net_peer *peer)
     return "the peer declined to leave its cluster and join this one";
 }
 
-/* ---- Handling a request to leave our cluster and join another ------------ */
+/* ---- When another cluster wants to add this server as a member ----------- */
 
 static const char *decline(struct net *net, struct net_connection *connection)
 {
@@ -86,9 +86,11 @@ static const char *decline(struct net *net, struct net_connection *connection)
     return net_connection_send_empty(net, connection, FRAME_DECLINED);
 }
 
-/* Handles another server's request that we leave our cluster and join theirs.
- * Only one such request is accepted per connection. This keeps a sender from
- * flooding the application or filling our send queue with replies. */
+/* Handles a request that this server leave its cluster and join the sender's. A
+ * leader sends this request before it adds us as a member.
+ *
+ * Repeats on the same connection are ignored. Otherwise a sender could trigger
+ * the callback endlessly, or fill our send queue with replies. */
 const char *net_switch_on_request(struct net *net,
                                   struct net_connection *connection,
                                   const struct frame_route *route)

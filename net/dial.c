@@ -13,12 +13,12 @@
 
 #include "net/internal.h"
 
-/* Returns the address at which to dial a peer that has connected to us, or NULL
- * if it has not connected.
+/* Uses a peer's connection to us to choose the address for our own connection
+ * to that peer. Returns NULL if the peer has not connected to us.
  *
- * The result is normally the peer's configured address. If dialing that address
- * has failed since the peer connected, the peer has probably moved. The result
- * is then the address that the peer announced in its HELLO. */
+ * Suppose that the peer connected to us, and we then failed to reach its
+ * configured address. The peer has probably moved, so return the address that
+ * it announced. Otherwise return the configured address. */
 static const char *announced_by(const struct net *net,
                                 const struct net_peer *peer)
 {
@@ -73,8 +73,9 @@ const char *net_dial_error(struct net *net, const struct net_peer *peer,
     return net->error_text;
 }
 
-/* Connects to one of the peer's IP addresses. Successive attempts try each
- * configured TLS key at one address, and then move on to the next address. */
+/* Connects to one of the peer's IP addresses. We may have several TLS keys, and
+ * do not know which one the peer accepts. Successive attempts therefore try
+ * every key at one address before moving on to the next address. */
 static void connect_to_one(struct net *net, struct net_peer *peer,
                            const struct net_resolved *resolved)
 {

@@ -9,12 +9,13 @@
 
 #include "net/internal.h"
 
-/* Returns true if the existing `peer` can be reused to reach `target`. Both the
- * address and the server id must match.
+/* Returns true if the existing `peer` can be reused to reach `target`. Their
+ * addresses must match, and normally their server ids must be equal.
  *
- * If `exactly` is false, the id check is looser. An unknown id (0) on either
- * side matches any id. The target's id may also match the id in the peer's last
- * HELLO. */
+ * If `exactly` is false, the ids also match in two more cases:
+ *
+ * - One of the ids is unknown (0).
+ * - The peer last introduced itself with the target's id. */
 static bool is_peer_of(const struct net_peer *peer,
                        const struct net_target *target, bool exactly)
 {
@@ -32,8 +33,9 @@ static bool is_peer_of(const struct net_peer *peer,
             (peer->hello_known && peer->hello.server_id == target->server_id));
 }
 
-/* Removes from old[] the existing peer that best matches `target`, and returns
- * that peer. Returns NULL if no peer matches. */
+/* Searches old[], the peers that we have been dialing, for one to reuse for
+ * `target`. Prefers a peer with exactly the same server id. Removes that peer
+ * from old[] and returns it, or returns NULL if none matches. */
 static struct net_peer *take_matching_peer(struct net_peer *old[], size_t count,
                                            const struct net_target *target)
 {
@@ -144,8 +146,9 @@ bool net_redial(struct net *net, raft_server_id server_id)
             continue;
         }
         peer->awaiting_hello = true;
-        /* Forget earlier failures, so that the next attempt uses the configured
-         * address. */
+        /* After a failure, dial.c also tries addresses to which the peer may
+         * have moved. Forget the failure, so that the next attempt goes to the
+         * configured address. */
         peer->last_failure_ms = 0;
         peer->backoff_ms = 0;
         if (peer->state == NET_PEER_WAITING) {

@@ -53,10 +53,11 @@ static uint32_t next_backoff(struct net *net, struct net_peer *peer)
     return half + next_random(net) % (half + 1);
 }
 
-/* Records a failed connection attempt. Returns true once every combination of
- * IP address and TLS key has failed, which means that the peer is unreachable.
+/* Records a failed attempt to connect to a peer. Successive attempts try each
+ * of the peer's IP addresses with each of our TLS keys. Returns true once they
+ * have all failed, which means that the peer is unreachable.
  *
- * For the log, keeps the error from the attempt that came closest to success.
+ * Only the error from the attempt that got furthest is kept for the operator.
  * For example, "member of another cluster" says more than "connection
  * refused". */
 static bool record_failed_attempt(struct net_peer *peer,

@@ -48,12 +48,13 @@ static bool is_same_server(const struct net_connection *existing,
            existing->hello.server_id == hello->server_id;
 }
 
-/* Detects two processes with the same server id, as happens when a data
- * directory is copied. Returns a live connection whose sender has the id in
- * `hello` but a different address, or NULL if there is none.
+/* Checks whether another process is already connected with the server id in
+ * `hello`. That happens if a data directory was copied. Returns that process's
+ * connection, or NULL. The process counts as another one if it announced a
+ * different address.
  *
- * The caller then keeps that older connection and rejects the new one. If the
- * newest always won, the two processes would keep disconnecting each other. */
+ * The caller rejects the newcomer. If newcomers won, the two processes would
+ * keep reconnecting and displacing each other. */
 static const struct net_connection *
 find_duplicate(const struct net *net, const struct net_connection *newest,
                const struct net_hello *hello)
@@ -75,8 +76,8 @@ find_duplicate(const struct net *net, const struct net_connection *newest,
 }
 
 /* Rejects a connection because another process is already connected with the
- * same server id. To tell the rejected process why, we reply with a HELLO whose
- * recipient id is 0. */
+ * same server id. We reply with a HELLO frame addressed to id 0. By convention,
+ * such a reply means "your id is already in use". */
 static const char *reject_duplicate(struct net *net,
                                     struct net_connection *connection,
                                     const struct net_connection *first,
@@ -110,9 +111,9 @@ static void close_older(struct net *net, const struct net_connection *newest)
 /* Records the sender's HELLO and replies with ours, even if we reject the
  * sender. `rejection` is the reason for rejecting it, or NULL.
  *
- * If we accept the sender, this connection replaces its older connections. The
- * exception is a HELLO with recipient id 0. Such a HELLO only asks for our id,
- * and the sender may hang up after our reply. */
+ * If we accept a HELLO that is addressed to our id, we close the sender's older
+ * connections. A HELLO addressed to id 0 closes nothing. Its sender is only
+ * asking who we are, and may hang up after our reply. */
 static const char *reply_to_hello(struct net *net,
                                   struct net_connection *connection,
                                   const struct frame *frame,

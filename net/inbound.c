@@ -36,13 +36,12 @@ oldest_non_member(const struct net *net, bool unidentified_only, size_t *count)
     return found;
 }
 
-/* Makes room for a new inbound connection by closing the oldest connection from
- * a non-member. Does so only if there are too many connections in total, or too
- * many from non-members.
+/* Makes room for a new inbound connection if there are too many in total, or
+ * too many from non-members. Closes the oldest connection from a non-member.
  *
- * If this server has no cluster yet, even its future peers are non-members. To
- * protect them, connections whose HELLO we accepted then do not count toward
- * the non-member limit, and are closed last. */
+ * A server without a cluster has no members yet, but must not evict its future
+ * peers. It therefore favors connections that have completed the handshake.
+ * Those do not count as non-members, and are closed last. */
 static void evict_if_needed(struct net *net)
 {
     const bool is_full = net->inbound_count == NET_MAX_INBOUND;
@@ -100,8 +99,9 @@ void net_accept(struct net *net)
         }
         if (errno == EMFILE || errno == ENFILE || errno == ENOBUFS ||
             errno == ENOMEM) {
-            /* The listening socket stays readable after this error, so pause
-             * accepting to keep the event loop from spinning. */
+            /* We are out of file descriptors or memory. The pending connection
+             * keeps the listening socket readable, so the event loop would
+             * spin. Stop accepting for a while. */
             net->accept_retry_ms = net->now_ms + ACCEPT_PAUSE_MS;
             net_log_rejection(net, "?", net_error_text(net, errno));
         }

@@ -20,28 +20,27 @@ enum { NET_LINK_INBOUND = -1 };
     "no TLS key in common: compare the link lines in both servers' --secrets " \
     "files"
 
-/* The operations of an encryption layer, such as TLS. The layer keeps the state
- * of each encrypted connection in an opaque `link` object. A plaintext
- * connection has a NULL link.
+/* The operations of an encryption layer, such as TLS. Only the thread that owns
+ * the struct net calls them.
  *
- * Operations that return a string return NULL on success, or else the reason to
- * close the connection. Success with *count set to 0 means that the call would
- * have blocked.
+ * `link` is the layer's state for one connection. It is NULL if the connection
+ * is not encrypted.
  *
- * Only the thread that owns the struct net calls these operations. */
+ * open(), receive() and send() return NULL on success. On failure, they return
+ * the reason to close the connection. If receive() or send() would block, it
+ * succeeds and reports 0 bytes. */
 struct net_link_ops {
     void *self;
-    /* The number of TLS keys, plus one if plaintext connections are allowed. We
-     * do not know which of these methods another server accepts, so successive
-     * attempts to connect try each method in turn. */
+    /* The number of ways to connect, called methods. Each pre-shared TLS key is
+     * one method. Plaintext is another, if it is allowed. We do not know which
+     * method a peer accepts, so we try them in turn. */
     size_t method_count;
-    /* Starts encryption on socket `fd`, and stores the connection's encryption
-     * state in *link.
+    /* Starts encryption on socket `fd`, and stores the new state in *link.
+     * Returns NULL, or the reason to close the connection.
      *
-     * For an inbound connection, pass NET_LINK_INBOUND as `method`. For an
-     * outbound connection, pass the index of the TLS key to use, from 0 to
-     * method_count - 1. An empty key stands for plaintext, and leaves *link
-     * NULL. */
+     * For an inbound connection, `method` must be NET_LINK_INBOUND. For an
+     * outbound connection, it selects a way to connect, from 0 to method_count
+     * - 1. Selecting plaintext leaves *link NULL. */
     const char *(*open)(void *self, int fd, int method, void **link);
     /* Frees a connection's encryption state. The caller closes the socket. */
     void (*close)(void *link);
@@ -52,8 +51,10 @@ struct net_link_ops {
      * already have been encrypted. */
     const char *(*send)(void *link, const uint8_t *bytes, size_t byte_count,
                         size_t *count);
-    /* Returns true if this connection's key is still one of the accepted keys.
-     * If `link` is NULL, returns whether plaintext connections are accepted. */
+    /* Returns true if the current settings still allow this connection. An
+     * encrypted connection is allowed if its pre-shared TLS key is still
+     * configured. A plaintext connection (`link` is NULL) is allowed if
+     * plaintext is. */
     bool (*is_valid)(const void *self, const void *link);
 };
 

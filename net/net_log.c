@@ -44,9 +44,12 @@ static size_t host_bytes(const char *from)
     return colon == NULL ? strlen(from) : (size_t)(colon - from);
 }
 
-/* Looks up a host and reason in the table of recently rejected connections.
- * Returns the matching element, or else the oldest one, which the caller may
- * overwrite. Sets *is_known if a match is less than QUIET_MS old. */
+/* Searches the recently rejected connections for one from `host` with the same
+ * error text, `reason`. Returns the match. If there is none, returns the oldest
+ * record, which the caller may overwrite.
+ *
+ * Sets *is_known to true if the match is less than a minute old (QUIET_MS), and
+ * so need not be logged again. */
 static struct net_rejection *find_rejection(struct net *net, const char *host,
                                             const char *reason, bool *is_known)
 {

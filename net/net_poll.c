@@ -119,9 +119,9 @@ static void handle_ready(struct net *net)
 /* Waits in select(), unless another thread has called net_wake().
  *
  * To save a system call, net_wake() interrupts select() only if `sleeping` is
- * set. No wake-up is lost, because each side sets its own flag before it reads
- * the other's. So either this function sees wake_wanted, or net_wake() sees
- * `sleeping`. */
+ * set. This function sets `sleeping` and then reads wake_wanted. net_wake()
+ * sets wake_wanted and then reads `sleeping`. At least one of them must see the
+ * other's write, so no wake-up is lost. */
 static int sleep_for(struct net *net, uint64_t ms)
 {
     atomic_store(&net->sleeping, true);

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: MIT
  *
- * peer.c - the state machine of an outbound connection. dial.c makes the
- * connection attempts.
+ * peer.c - the state machine of an outbound connection. A connection passes
+ * through these states:
  *
- *   WAITING -> RESOLVING -> CONNECTING -> HANDSHAKING -> OPEN
+ *     WAITING -> RESOLVING -> CONNECTING -> HANDSHAKING -> OPEN
  *
- * net_peer_fail() returns a peer from any state to WAITING. */
+ * After a failure in any state, net_peer_fail() sends it back to WAITING. The
+ * connection attempts themselves are made in dial.c. */
 #include <inttypes.h>
 #include <stdlib.h>
 
@@ -29,10 +30,12 @@ struct net_peer *net_peer_create(struct net *net,
     return peer;
 }
 
-/* Sends the peer's queued output. After a write has blocked, we normally wait
- * until the socket is writable. During the handshake we retry on every poll
- * instead, because the write is then blocked by TLS waiting for input, not by a
- * full socket. */
+/* Sends the peer's queued output. If the socket was full last time, does
+ * nothing until it becomes writable.
+ *
+ * The handshake is different: TLS blocks our writes until the peer's answer
+ * arrives, even though the socket has room. During the handshake we therefore
+ * retry on every poll. */
 void net_peer_flush(struct net *net, struct net_peer *peer)
 {
     if (peer->state < NET_PEER_HANDSHAKING ||
@@ -109,9 +112,10 @@ static const char *mark_open(struct net *net, struct net_peer *peer)
         net->now_ms + NET_PING_INTERVAL * (uint64_t)net->heartbeat_ms;
     net_log(net, "peer connected addr=%s id=%016" PRIx64, peer->dialled,
             peer->hello.server_id);
-    /* If we dialed without knowing the peer's id, our first HELLO had recipient
-     * id 0. Send another HELLO with the real id. That HELLO tells the peer to
-     * close any older connections from us (handshake.c). */
+    /* If we dialed without knowing the peer's id, our first HELLO only asked
+     * who is there. Send a second one, addressed to the real id, to show that
+     * we will use this connection. The peer then closes any older connections
+     * from us (handshake.c). */
     return peer->target.server_id == RAFT_NO_SERVER
                ? net_connection_send_hello(net, &peer->connection,
                                            peer->hello.server_id)
@@ -148,9 +152,9 @@ static const char *handle_hello(struct net *net, struct net_peer *peer,
 
     if (net_peer_has_moved(peer) &&
         hello->server_id != peer->target.server_id) {
-        /* This HELLO is from the wrong server, so do not record it as the
-         * peer's. The address that we dialed was only a guess at where the peer
-         * has moved. */
+        /* We were looking for the peer at an address to which it might have
+         * moved, but a different server answered. Keep what we know about the
+         * peer unchanged. */
         return net_reason_wrong_server;
     }
     peer->awaiting_hello = false;
@@ -191,9 +195,10 @@ const char *net_peer_on_frame(struct net *net, struct net_peer *peer,
         }
         if (frame->type == FRAME_PONG && peer->state == NET_PEER_OPEN &&
             frame->route.from == peer->hello.server_id) {
-            /* The connection has proved to work, so reset the delay between
-             * reconnection attempts. We wait for a PONG to do this, because a
-             * peer that rejects us still sends a HELLO. */
+            /* The peer has answered our PING, so the connection works. Reset
+             * the delay between reconnection attempts. The end of the handshake
+             * would be too early for that, because a peer answers the handshake
+             * even if it rejects us. */
             peer->attempts = 0;
             peer->backoff_ms = 0;
             peer->ping_sent = false;

@@ -10,9 +10,12 @@
 
 #include "net/internal.h"
 
-/* Sends our HELLO again on each connection, because its contents have changed.
- * A connection is closed instead if we had rejected the other server, or if
- * that server is in another cluster. */
+/* Resends our HELLO, the frame that identifies this server, after our details
+ * have changed.
+ *
+ * Connections with servers of another cluster are closed instead. So are those
+ * that we rejected during the handshake, because the rejection may no longer
+ * apply. */
 static void resend_hello(struct net *net)
 {
     for (size_t i = 0; i < net->peer_count; i++) {
@@ -126,9 +129,9 @@ bool net_is_connected_both_ways(const struct net *net, raft_server_id server_id)
            inbound_from(net, server_id) != NULL;
 }
 
-/* Returns the applied index that a member last reported, with the
- * FRAME_DISK_FULL bit set if its disk was full. Returns 0 if there is no
- * report. */
+/* Returns a member's latest report on itself, or 0 if there is none. The top
+ * bit (FRAME_DISK_FULL) says whether its disk is full. The remaining bits hold
+ * its applied index. */
 static uint64_t last_applied_report(const struct net *net,
                                     raft_server_id server_id)
 {
@@ -171,9 +174,9 @@ void net_invite(struct net *net, raft_server_id server_id)
     }
 }
 
-/* The given server may have sent a HELLO on both an outbound and an inbound
- * connection. Prefer the outbound one, because it comes from an address that we
- * chose ourselves. */
+/* A server identifies itself with a HELLO frame on each connection, so we may
+ * have two. Prefer the one from the connection that we opened. We chose that
+ * address ourselves, whereas any process can connect to us and claim an id. */
 const struct net_hello *net_hello_of(const struct net *net,
                                      raft_server_id server_id)
 {
@@ -207,7 +210,7 @@ void net_add_hint(struct net *net, const char *address)
             return;
         }
     }
-    /* If the list of fallback addresses is full, drop the oldest one. */
+    /* If the list of hints is full, drop the oldest one to make room. */
     if (net->hint_count == NET_MAX_HINTS) {
         net->hint_count--;
         memmove(net->hints[0], net->hints[1],
@@ -217,9 +220,11 @@ void net_add_hint(struct net *net, const char *address)
              address);
 }
 
-/* Dials the other members of a new configuration. If the configuration lists an
- * outdated address for this server, dials that address too, to find out whether
- * another server now runs there. */
+/* Connects to the other members of a new configuration.
+ *
+ * If this server has moved, the configuration still lists its old address.
+ * Connect to that address too, because another member may have taken it
+ * over. */
 static void configure(void *self, const struct raft_config *config)
 {
     struct net *const net = self;

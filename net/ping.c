@@ -2,10 +2,11 @@
  *
  * ping.c - detects dead peers by sending PING and waiting for PONG.
  *
- * On a slow link, a PING can wait a long time behind earlier output. To avoid a
- * false timeout, TCP acknowledgments count as signs of life until the PING is
- * delivered. After that the peer must respond itself, because its kernel
- * acknowledges data even if its process hangs. */
+ * On a slow link, a PING can be stuck behind earlier output for a long time.
+ * While it is stuck, each TCP acknowledgment restarts the timeout.
+ *
+ * Once the PING is delivered, acknowledgments no longer help. The peer's kernel
+ * sends them even if its process hangs. */
 #include "net/internal.h"
 #include "raft/base/numbers.h"
 
@@ -30,8 +31,9 @@ static void send_ping(struct net *net, struct net_peer *peer)
     }
     peer->ping_sent = true;
     /* Record where the PING ends in the output stream, so that we can tell when
-     * it has been delivered. The position may be slightly too high, because an
-     * earlier heartbeat may still be removed from the queue. */
+     * it has been delivered. The position can end up slightly too high. An
+     * unsent heartbeat ahead of the PING is dropped if a newer heartbeat is
+     * queued. */
     peer->ping_end = connection->sent_bytes + net_buffer_count(&connection->tx);
     peer->acked_bytes = acked_bytes(connection);
     peer->acked_ms = net->now_ms;

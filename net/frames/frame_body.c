@@ -14,8 +14,9 @@ enum {
     REQUEST_VOTE_RESULT_BYTES = 2 * 8 + 1,
     /* Size of an AppendEntries request without its entries. */
     APPEND_ENTRIES_BYTES = 7 * 8 + 4,
-    /* Size of an AppendEntries reply without its optional last field,
-     * promised_ticks. */
+    /* Size of an AppendEntries reply without promised_ticks. That optional
+     * field is not in the paper: the follower promises not to vote for that
+     * long, which gives the leader a read lease. */
     APPEND_ENTRIES_RESULT_BYTES = 7 * 8 + 1,
     PROMISE_BYTES = 4,
     TIMEOUT_NOW_BYTES = 8,
@@ -294,12 +295,14 @@ static void put_install_snapshot(uint8_t *body, const struct raft_message *m)
     }
 }
 
-/* Returns true if the chunk in an InstallSnapshot request is valid. The chunk
- * must lie within the snapshot file. `done` must be set for the last chunk
- * only, and no other chunk may be empty.
+/* Returns true if the chunk in an InstallSnapshot request is valid:
  *
- * A request that is only a heartbeat must have no data and must not set
- * `done`. */
+ * - The chunk lies within the snapshot file.
+ * - `done` is set exactly if the chunk ends the file.
+ * - Only the last chunk may be empty.
+ *
+ * A leader may also send InstallSnapshot without a chunk, as a heartbeat. Such
+ * a request must have no data, and must not set `done`. */
 static bool is_valid_chunk(const struct raft_install_snapshot *is)
 {
     if (is->offset > is->file_bytes ||

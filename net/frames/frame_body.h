@@ -18,9 +18,12 @@ size_t frame_body_bytes(const struct raft_message *message);
 /* Encodes a message into `body`, which must hold frame_body_bytes() bytes. */
 void frame_body_put(uint8_t *body, const struct raft_message *message);
 
-/* Decodes a message body. The caller must already have set message->type,
- * message->from and message->to. As with frame_decode(), the result points into
- * `body` and `scratch`. */
+/* Decodes a message body into *message. The caller must already have set
+ * message->type, message->from and message->to.
+ *
+ * `scratch` provides memory for the array of log entries. The decoded message
+ * points into `body` and `scratch`, and is valid only while both stay
+ * unchanged. */
 enum frame_error frame_body_get(const uint8_t *body, size_t byte_count,
                                 struct frame_scratch *scratch,
                                 struct raft_message *message);

@@ -31,10 +31,12 @@ struct server_advice {
     const char *corrupt; /* the error message for a corrupt data directory */
     /* Advice on how to recover from a corrupt data directory. */
     const char *to_recover;
-    /* Advice for the case that a majority of the servers have lost their data.
-     * It is appended to other messages, so it starts with "; ". May be "". */
+    /* What to do if a majority of the servers have lost their data. This text
+     * is appended to other messages, so it must start with a semicolon and a
+     * space. It may also be empty. */
     const char *if_majority_lost;
-    /* The error message for a thread that cannot be started. */
+    /* The error message for when the system refuses to create another thread,
+     * usually because its limit on threads is too low. */
     const char *too_few_threads;
 };
 

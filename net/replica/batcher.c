@@ -9,9 +9,9 @@
 
 /* The longest time that new requests wait for the batch in flight to complete.
  *
- * Batching is also skipped while the latest request's latency is at least this
- * long. Such latency comes from a slow network rather than from the disk, so
- * waiting for a batch would only add delay. */
+ * It is also the latency at which batching is turned off. We assume that
+ * requests this slow are held up by the network rather than the disk. Batching
+ * would then only add delay. */
 #define LONG_ROUND_NS (20 * NS_PER_MS)
 
 void batcher_start(struct batcher *batcher, size_t count, uint64_t now_ns)
@@ -25,10 +25,12 @@ size_t batcher_target_size(struct batcher *batcher, bool decided,
                            size_t waiting, uint64_t now_ns)
 {
     /* A batch has just completed, and its clients will probably send more
-     * requests. Estimate the number of active clients as count + waiting, and
-     * wait for requests from three quarters of them. Limit the wait to a
-     * quarter of the last request's latency, but allow at least one
-     * millisecond. */
+     * requests. Waiting briefly for those makes the next batch larger.
+     *
+     * Assume one client for each request that just completed or is queued. Wait
+     * until three quarters of the clients have a request queued. Give up after
+     * a quarter of the last request's latency, or after 1 ms if that is
+     * longer. */
     if (decided && batcher->count > 0) {
         batcher->wanted = ((batcher->count + waiting) * 3 + 3) / 4;
         batcher->count = 0;

@@ -21,7 +21,8 @@ struct batcher {
     /* The number of queued requests that the next batch waits for. With 0 or 1,
      * the batch starts as soon as there is a request. */
     size_t wanted;
-    /* Time after which requests stop waiting for a fuller batch. */
+    /* The deadline, as a clock reading, for starting the next batch. After it,
+     * the batch starts however few requests are queued. */
     uint64_t until_ns;
     /* Latency of the most recently completed write or read. */
     uint64_t round_ns;
@@ -30,10 +31,11 @@ struct batcher {
 /* Records that a batch of `count` requests is now in flight. */
 void batcher_start(struct batcher *batcher, size_t count, uint64_t now_ns);
 
-/* Returns how many requests must be queued before the next batch may start, or
- * SIZE_MAX if the batch in flight must finish first. Pass `decided` as true if
- * the outcome of every earlier request is known, so that no batch is in flight.
- * `waiting` is the number of queued requests. */
+/* Returns how many requests must be queued before the next batch may start.
+ * Returns SIZE_MAX if the previous batch must complete first.
+ *
+ * `decided` must be true if all earlier requests have completed. `waiting` is
+ * the number of requests that are queued now. */
 size_t batcher_target_size(struct batcher *batcher, bool decided,
                            size_t waiting, uint64_t now_ns);
 

@@ -13,14 +13,17 @@
 #include "net/replica/last_error.h"
 #include "net/replica/threads.h"
 
-/* Extra time that a caller waits after its request's deadline. It lets the
- * event loop report the exact outcome instead of "unknown". */
+/* Extra time that a caller waits after its request's deadline. At the deadline,
+ * the event loop ends the request itself, and often knows whether it took
+ * effect. A caller that gave up first could only report "unknown". */
 #define GRACE_NS (200 * NS_PER_MS)
 
-/* The limit on the total size of unfinished writes; at the limit, new requests
- * wait. It keeps forwarded writes from filling the connection to the leader,
- * which also carries Raft messages. The connection's buffer has room for this
- * many bytes plus one write of the maximum size. */
+/* Once the unfinished writes add up to this many bytes, new requests wait. This
+ * keeps a follower's forwarded writes from crowding out Raft messages on its
+ * connection to the leader.
+ *
+ * The last write may overshoot the limit. The connection's send queue must
+ * therefore hold this many bytes plus one write of the maximum size. */
 enum { WINDOW_BYTES = 4 << 20 };
 
 /* One request that the application made through the library. Both the event
@@ -40,7 +43,8 @@ struct call {
     struct replica_error error;
 };
 
-/* Removes a call from its list, and appends it to `to` unless that is NULL. */
+/* Moves a request to the end of the list `to`. If `to` is NULL, only removes
+ * the request from its current list. */
 static void move_call(struct call *call, struct call_list *to)
 {
     struct call_list *from = call->list;
@@ -197,9 +201,11 @@ static void on_result(void *self, const struct request_result *result)
     (void)pthread_mutex_unlock(&calls->lock);
 }
 
-/* Marks a finished request as collected by its caller. On success, copies the
- * state machine's reply to `answer`. Also frees the request, unless the event
- * loop is still working on it. */
+/* Records that the caller has taken a request's result. On success, copies the
+ * state machine's reply to `answer`.
+ *
+ * Normally frees the request too. After a timeout, however, the event loop may
+ * still be using it, and on_result() frees it later. */
 static void collect(struct call *call, char *answer)
 {
     if (call->result == REPLICA_DONE && answer != NULL) {
@@ -216,10 +222,12 @@ static void collect(struct call *call, char *answer)
 
 /* ---- Beginning a call ---------------------------------------------------- */
 
-/* Moves waiting requests to the event loop's queue, oldest first. A follower
- * must forward each queued request to the leader, and can track only a limited
- * number. This function therefore stops when too many requests or bytes are
- * unfinished. The caller must hold calls->lock. */
+/* Passes the requests in calls->backlog to the event loop, oldest first. The
+ * caller must hold calls->lock.
+ *
+ * Stops when the unfinished requests are too many or too large in total. A
+ * follower forwards these requests to the leader, and can track only
+ * FORWARDED_MAX at a time. */
 static void submit_backlog(struct calls *calls)
 {
     while (calls->backlog.first != NULL && calls->in_server < FORWARDED_MAX &&
@@ -337,10 +345,10 @@ enum replica_result calls_run(struct calls *calls,
 
 /* ---- Events -------------------------------------------------------------- */
 
-/* Makes the pipe that the application polls (replica_event_fd()) readable if
- * there is an event to collect, and empties the pipe otherwise. An event is a
- * request's result, a new leader, or a change to the state machine. The caller
- * must hold calls->lock. */
+/* Writes to the notification pipe if there is an event to collect, and empties
+ * the pipe otherwise. The application polls this pipe through
+ * replica_event_fd(). An event is a request's result, a new leader, or a change
+ * to the state machine. The caller must hold calls->lock. */
 static void update_pipe(struct calls *calls)
 {
     const bool has_event = calls->ended.first != NULL || calls->state_changed ||
@@ -354,9 +362,9 @@ static void update_pipe(struct calls *calls)
     calls->is_signaled = has_event;
 }
 
-/* Returns "leader changed" and "state changed" events ahead of the results of
- * requests. Otherwise a steady stream of results could delay those two events
- * forever. */
+/* "Leader changed" and "state changed" events take priority over completed
+ * requests. Otherwise a steady stream of completions could delay those two
+ * events forever. */
 bool calls_next_event(struct calls *calls, struct replica_event *event)
 {
     bool has_event = true;

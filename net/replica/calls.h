@@ -3,18 +3,17 @@
  * calls.h - tracks each write, read or membership change that a program starts
  * through the library, until the program has collected the result.
  *
- * Each such request is a "call". It passes through three lists, each in order
- * of arrival:
+ * Each such request is a "call". It passes through three lists, in order of
+ * arrival:
  *
- *     backlog -> submitted -> ended
+ * 1. `backlog`, until the server has room for it.
+ * 2. `submitted`, until it completes or times out, or the server stops.
+ * 3. `ended`, until the program collects the result.
  *
- * A call waits in `backlog` until the server has room for it. It stays in
- * `submitted` until it completes, times out, or the server stops. It then waits
- * in `ended` for the program to collect it. A blocking call skips `ended`,
- * because its thread is woken directly.
+ * If a thread is blocked waiting for the result, that thread is woken directly
+ * and step 3 is skipped.
  *
- * Any thread may call these functions, unless a comment says otherwise.
- */
+ * Any thread may call these functions, unless a comment says otherwise. */
 #ifndef NET_REPLICA_CALLS_H
 #define NET_REPLICA_CALLS_H
 
@@ -55,9 +54,9 @@ struct calls {
     /* state_changed is true if entries were applied and the application has not
      * been told yet. leader_changed is the same for a change of leader. */
     bool state_changed, leader_changed;
-    /* The fields below are copied from the server's latest status. Comparing
-     * them with the next status shows whether the leader changed or entries
-     * were applied. They are also used in the error message for a timeout. */
+    /* The server's state as of the last calls_on_status(). That function
+     * detects a new leader or newly applied entries by comparing against these
+     * fields. Timeout messages also use them to name a likely cause. */
     raft_index applied;
     raft_server_id leader;
     raft_term leader_term;
@@ -70,8 +69,8 @@ struct calls {
  * calls_close() is then not needed. */
 bool calls_open(struct calls *calls, struct request_queue *request_queue,
                 uint32_t timeout_ms);
-/* Prepares for shutdown: fails the requests that have not reached the server's
- * request queue yet, and rejects new ones. After this call, it is safe to stop
+/* Prepares for shutdown. The requests still waiting in calls->backlog end with
+ * an error, and new requests are rejected. After this call, it is safe to stop
  * the server. */
 void calls_stop(struct calls *calls);
 /* Frees everything, including results that the program never collected. The

@@ -14,11 +14,13 @@
  * worthwhile. */
 #define MIN_GAIN_BYTES    ((uint64_t)1 << 20)
 #define CHECK_INTERVAL_NS (100 * NS_PER_MS)
-/* The interval between free-space measurements on an idle disk. */
+/* How often to measure free space while this server is not writing to disk.
+ * During writes, the storage layer measures it anyway. */
 #define IDLE_NS (1000 * NS_PER_MS)
-/* After the leader's own disk fills, the leader rejects writes for this long
- * even if the followers seem to have space. The followers' disks may be full
- * too, and they need time to report that. */
+/* A leader with a full disk normally keeps accepting writes, as long as a
+ * majority has space. When its disk first fills, however, it rejects writes for
+ * this long. The followers store the same data, so they may be about to report
+ * full disks too. */
 #define PEER_REPORT_NS (1000 * NS_PER_MS)
 
 /* ---- This server's disk -------------------------------------------------- */
@@ -116,12 +118,13 @@ const char *disk_space_stall_reason(const struct server *server)
 
 /* ---- Deciding whether enough members have disk space for writes ---------- */
 
-/* Returns true if some member's disk is full and too few members can store
- * writes. Writes need a majority of members that are reachable and have space.
- * Lists the members with full disks in `names`.
+/* Returns true if full disks should stop new writes. Lists the members with
+ * full disks in `names`. There are two cases:
  *
- * Also returns true briefly after this server's own disk fills, because the
- * other disks will probably fill soon. */
+ * - Some disk is full, and no majority is both reachable and able to store
+ *   writes.
+ * - Our own disk filled less than PEER_REPORT_NS ago. The followers store the
+ *   same data, so they may be about to report full disks too. */
 static bool quorum_lacks_space(const struct server *server, char *names,
                                size_t bytes)
 {
@@ -169,9 +172,9 @@ static void check_disks(struct server *server)
         quorum_lacks_space(server, names, sizeof names);
     status->disk_full_reason[0] = '\0';
     if (disk_space->rejects_writes) {
-        /* The message suggests deleting data only if the state machine has an
-         * adds_data() callback. Without that callback, the server cannot
-         * recognize deletions, and rejects them like any other write. */
+        /* Build the error message for rejected writes. The advice to delete
+         * data needs the state machine's adds_data() callback. Without it, the
+         * server cannot recognize deletions, and rejects them too. */
         snprintf(status->disk_full_reason, sizeof status->disk_full_reason,
                  "no room on the disk of %s: %sfree disk space there", names,
                  server->machine.adds_data != NULL ? "delete data, or " : "");
@@ -217,9 +220,9 @@ bool disk_space_reject_write(struct server *server, struct request *request)
     struct disk_space *disk_space = &server->disk_space;
 
     disk_space->admitted_bytes += params->command_bytes;
-    /* Recheck the free space now instead of at the next periodic check, because
-     * a single event loop iteration can accept enough writes to fill the
-     * disk. */
+    /* Recheck the free space after every megabyte of writes. The periodic check
+     * alone could come too late, because one event loop iteration can accept
+     * enough writes to fill the disk. */
     if (disk_space->admitted_bytes > MIN_GAIN_BYTES) {
         check_disks(server);
     }
@@ -240,9 +243,8 @@ bool disk_space_wants_snapshot(const struct server *server, uint64_t grown)
     const uint64_t old_bytes = server->snapshots.file_bytes;
 
     if (server->disk_space.is_over_quota) {
-        /* The disk quota is exceeded, so the file system's free space does not
-         * show whether a snapshot would fit. Ask for a snapshot anyway, because
-         * it may free space. */
+        /* With the quota exceeded, we cannot tell whether a snapshot would fit.
+         * Try anyway, because a snapshot lets us delete old log files. */
         return true;
     }
     if (server->disk_space.state == DISK_SPACE_OK) {

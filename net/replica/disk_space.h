@@ -17,8 +17,7 @@
 
 enum disk_space_state {
     DISK_SPACE_OK = 0,
-    /* Free space is low: less than 1.5 times the size of one snapshot plus one
-     * log file. */
+    /* Free space is below 1.5 * (size of a snapshot + size of a log file). */
     DISK_SPACE_LOW,
     DISK_SPACE_FULL
 };
@@ -36,9 +35,9 @@ struct disk_space {
     uint64_t log_bytes;
     bool is_over_quota;
     /* True while this leader rejects writes that add data, because too few
-     * reachable members have disk space. Also true for a second after the
-     * leader's own disk fills, while it waits for the followers to report their
-     * free space. */
+     * reachable members have disk space. Also true during the first second
+     * after the leader's own disk fills. That gives the followers time to
+     * report whether their disks are full too. */
     bool rejects_writes;
 };
 
@@ -57,9 +56,12 @@ const char *disk_space_stall_reason(const struct server *server);
  * disk space. Returns true if the write was rejected. */
 bool disk_space_reject_write(struct server *server, struct request *request);
 
-/* Returns true if disk space is short and a snapshot would free some, by
- * deleting whole log segments or by replacing a larger snapshot. `grown` is the
- * number of bytes written to the log since the last snapshot. */
+/* Returns true if disk space is short and a new snapshot would free some. A
+ * snapshot frees space if it lets us delete whole log files, or if it is
+ * smaller than the previous snapshot.
+ *
+ * `grown` is the number of bytes logged since the previous snapshot. It
+ * estimates how much of the log could be deleted. */
 bool disk_space_wants_snapshot(const struct server *server, uint64_t grown);
 
 #endif

@@ -32,10 +32,12 @@ bool endpoint_resolve(const struct endpoint *address, char *text);
  * DNS. */
 bool endpoint_is_ipv6(const struct endpoint *address);
 
-/* Returns true if the host name unexpectedly resolves to a loopback address,
- * which other machines cannot reach. Loopback is expected for localhost,
- * *.localhost and numeric addresses, so those give false. `resolved` is the
- * output of endpoint_resolve(). */
+/* Detects a host name that looks public but resolves to a loopback address,
+ * which other machines cannot reach. `resolved` is the output of
+ * endpoint_resolve().
+ *
+ * Returns false for localhost, *.localhost and numeric addresses such as
+ * 127.0.0.1. A user who writes those has chosen loopback on purpose. */
 bool endpoint_name_is_loopback(const struct endpoint *address,
                                const char *resolved);
 

@@ -17,8 +17,8 @@ enum {
      * Raft has no timers then, but the loop must still wake up to run the
      * program's callbacks (hooks.h). */
     UNINITIALIZED_WAIT_MS = 200,
-    /* After this process was paused, the Raft clock advances by at most this
-     * many election timeouts, however long the pause was. */
+    /* If this process was paused, Raft's timers catch up with the lost time in
+     * one jump. The jump is limited to this many election timeouts. */
     MAX_PAUSE_TIMEOUTS = 10
 };
 
@@ -55,16 +55,16 @@ static void receive(struct server *server, const struct raft_message *message)
     server_check_step(server, raft_node_receive(server->node, message));
 }
 
-/* Passes a message to Raft. The order of the message and the clock update
- * matters if this process was just paused, because the clock then jumps.
+/* Passes a message to Raft. For most messages, first tells Raft how much time
+ * has passed.
  *
- * For most messages, the clock advances first. Otherwise a follower would
- * restart its election timer on hearing from the leader, and the jump would
- * expire the new timer at once.
+ * The order matters after this process was paused. Suppose that a follower
+ * first handled a heartbeat, and restarted its election timer. Reporting the
+ * pause afterward would expire the new timer at once.
  *
- * For replies to AppendEntries and InstallSnapshot, the clock advances later.
- * Otherwise the leader would conclude that its followers had gone silent, and
- * step down before reading their replies. */
+ * Replies to AppendEntries and InstallSnapshot need the opposite order. A
+ * leader that first learned of the pause would think its followers had gone
+ * silent, and step down. */
 void server_on_message(struct server *server,
                        const struct raft_message *message)
 {
@@ -161,10 +161,10 @@ static void dispatch_requests(struct server *server, struct request *request)
     }
 }
 
-/* Rejects each request in the list with REQUEST_NOT_LEADER, except a request to
- * stop. Used while this server belongs to no cluster. Also used if an operator
- * accidentally created this cluster as a second copy of another, which should
- * serve the clients instead. */
+/* Rejects each request in the list with REQUEST_NOT_LEADER, because this server
+ * cannot serve clients. Either it has no cluster, or its cluster is an
+ * accidental duplicate of another. A request to shut down is still carried
+ * out. */
 static void reject_requests(struct server *server, struct request *request)
 {
     while (request != NULL) {
@@ -179,13 +179,13 @@ static void reject_requests(struct server *server, struct request *request)
     }
 }
 
-/* Returns true if new requests may be dequeued.
+/* Returns true if this server may take new requests from its queue.
  *
- * An operator can create a second copy of a running cluster by accident, for
- * example by restoring one backup twice. Only one copy may serve clients. A
- * newly created or restored server therefore holds requests briefly, while it
- * looks for another copy. If the other copy is the one that should serve, this
- * function also rejects all queued requests. */
+ * Restoring one backup twice creates two copies of a cluster, and only one may
+ * serve clients (membership/clones.h says which). A newly created or restored
+ * server therefore leaves requests queued while it looks for another copy.
+ *
+ * Side effect: if the other copy wins, rejects all queued requests. */
 static bool accepts_requests(struct server *server)
 {
     char reason[1];
@@ -204,9 +204,11 @@ static bool accepts_requests(struct server *server)
 /* Passes this iteration's client requests, finished disk writes and elapsed
  * time to Raft.
  *
- * Reads that rely on the leader's lease are dequeued before the clock advances.
- * In the opposite order, a read could arrive just after the lease expired, and
- * still be served because Raft's clock was out of date. */
+ * The order matters for reads under the leader's lease: dequeue the read,
+ * update Raft's clock, and then check the lease. Suppose that the clock were
+ * updated first, and the process then paused until the lease expired. A read
+ * that arrived after the pause would be checked against the old time, and
+ * wrongly served. */
 static void step_node(struct server *server)
 {
     const bool accepts = accepts_requests(server);
@@ -243,8 +245,8 @@ static uint32_t wait_ms(const struct server *server)
     }
     if ((server->batcher.count > 0 && server->pending.count == 0) ||
         (server->reads.batcher.count > 0 && server->reads.rounds == 0)) {
-        /* The previous batch of writes or reads is complete, so do not sleep
-         * before starting the next. */
+        /* The previous batch of writes or reads is complete. Sleep for 0 ms, so
+         * that the next batch can start at once. */
         return 0;
     }
     if (server->writes != NULL || server->reads.idle_since_ns != 0 ||

@@ -161,8 +161,8 @@ void server_panic(const char *what, const char *file, int line)
 bool server_check_step(struct server *server, enum raft_error error)
 {
     if (error == RAFT_EDISK) {
-        /* After RAFT_EDISK, errno says why storage could not queue the write
-         * (see raft/node/storage.h). */
+        /* The storage layer could not queue a write, and has left the reason in
+         * errno (see raft/node/storage.h). */
         struct storage_error refused = {.problem = STORAGE_EIO,
                                         .errno_value = errno};
 

@@ -20,15 +20,18 @@ enum {
     /* Size of the fixed part of the leader's reply: the header, the request's
      * outcome (1 byte) and the leader's last applied index (8 bytes). */
     ANSWER_BYTES = HEADER_BYTES + 9,
-    /* Size of the longer header that is used when the follower has already
-     * checked a request's access rights. It consists of the normal header, a
-     * hash of the follower's access rules (8 bytes), and the request type (1
-     * byte). */
+    /* Size of the longer header of a NOTE_WITH_POLICY message. A follower sends
+     * that kind after checking the client's credentials itself. The header adds
+     * two fields:
+     *
+     * - a hash of the settings used for the check (8 bytes), which the leader
+     *   compares with its own
+     * - the request type (1 byte) */
     POLICY_HEADER_BYTES = HEADER_BYTES + 9,
     /* Size of an encoded struct apply_result: the state machine's result code
-     * (4 bytes) and a log index (8 bytes). The leader's reply includes it only
-     * if the request carried a hash of the follower's access rules
-     * (NOTE_WITH_POLICY). */
+     * (4 bytes) and a log index (8 bytes). The leader's reply to a
+     * NOTE_WITH_POLICY message ends with these fields. Other replies end with
+     * the state machine's own reply instead. */
     APPLY_RESULT_BYTES = 4 + 8
 };
 enum {
@@ -38,22 +41,21 @@ enum {
     /* How long to wait for the leader's reply before forwarding a read again. A
      * message may have been lost, and a read is safe to repeat. */
     READ_RETRY_MS = 500,
-    /* The time limit for a follower to catch up with the log index in the
-     * leader's reply. It spans several heartbeat intervals. Applies only to
-     * single-attempt requests, whose callers do their own retries
-     * (forwarding.h). */
+    /* After the leader replies, a follower waits until it has applied as much
+     * of the log as the leader. That way the caller sees up-to-date state. This
+     * is the limit on that wait, and spans several heartbeat intervals. It
+     * applies only to requests that are never resent (see poll_attempt()). */
     APPLY_MS = 300,
-    /* After a leader change, how long a follower still waits for the old leader
-     * to report whether a forwarded write was committed. Applies only to
-     * single-attempt requests, whose callers do their own retries
-     * (forwarding.h). An old leader that is still running learns the outcome
-     * soon. */
+    /* After a leader change, how long a follower still waits for the old
+     * leader's reply to a forwarded write. The wait is worthwhile, because a
+     * deposed leader soon learns whether the write was committed. It applies
+     * only to requests that are never resent (see poll_attempt()). */
     DEPOSED_MS = 2000
 };
 
-/* The leader puts this value in the index field of its reply if it rejected a
- * write for lack of disk space. Followers that run an older version are
- * unaffected, because they ignore that field when a request fails. */
+/* Means "rejected for lack of disk space" in the leader's reply to a forwarded
+ * write. It takes the place of the leader's applied index. Older followers are
+ * unaffected, because they ignore that index when a request fails. */
 #define INDEX_DISK_FULL UINT64_MAX
 
 /* ---- Functions that run on the follower that forwards a request ---------- */
@@ -143,8 +145,9 @@ static void send_to_leader(struct server *server, struct forwarded_request *f,
     free(message);
 }
 
-/* Completes a request that may be forwarded only once. The request ends with
- * the given outcome, and is not resent even if it failed. */
+/* Completes a forwarded request with the given outcome, and passes on the
+ * result that the leader reported. Use this only for requests that are never
+ * resent (see poll_attempt()). */
 static void end_attempt(struct server *server, struct forwarded_request *f,
                         enum request_outcome outcome)
 {
@@ -154,10 +157,13 @@ static void end_attempt(struct server *server, struct forwarded_request *f,
 }
 
 /* Returns true if the leader can be expected to reply to a request sent now.
- * The leader must be connected in both directions, and its protocol version
- * must be NET_POLICY_VERSION or newer. Returns false during joint consensus,
- * because the membership change might close the connection before the reply
- * arrives. */
+ * That requires all of the following:
+ *
+ * - We have a connection to the leader, and the leader has one to us for its
+ *   reply.
+ * - The leader's protocol version is new enough to decode the request.
+ * - The cluster is not in joint consensus. A membership change might close the
+ *   connection before the reply arrives. */
 static bool expects_reply(const struct server *server,
                           const struct raft_status *status)
 {
@@ -169,13 +175,14 @@ static bool expects_reply(const struct server *server,
            !raft_node_config(server->node)->is_joint;
 }
 
-/* Advances a request that is forwarded to the leader at most once, because its
- * caller does its own retries. Sends the request if it is still unsent, and
- * ends it once it has succeeded or failed.
+/* Sends a request to the leader if it is still unsent, and completes it once it
+ * has succeeded or failed. The request is never resent, because its caller
+ * prefers to handle retries itself.
  *
- * A failed request ends in one of two ways. REQUEST_UNKNOWN means that a write
- * was sent, but this server never learned its result. REQUEST_NOT_LEADER means
- * that the request had no effect, so the caller can safely retry. */
+ * A failure has one of two outcomes:
+ *
+ * - REQUEST_UNKNOWN: a write was sent, but its result never arrived.
+ * - REQUEST_NOT_LEADER: the request had no effect, and is safe to retry. */
 static void poll_attempt(struct server *server, struct forwarded_request *f,
                          const struct raft_status *status, uint64_t now_ns)
 {
@@ -194,10 +201,10 @@ static void poll_attempt(struct server *server, struct forwarded_request *f,
         if (status->last_applied >= f->read_index) {
             end_attempt(server, f, REQUEST_DONE);
         } else if (now_ns >= f->retry_ns) {
-            /* The leader has replied, but this follower has not applied the
-             * leader's entries in time. A read must fail, because the local
-             * state may be stale. A write still succeeds, because the leader
-             * has committed it. */
+            /* The leader has answered our forwarded request, but we have not
+             * caught up with its applied index within APPLY_MS. A read must
+             * fail, because our state may be stale. A write still succeeds,
+             * because the leader has committed it. */
             end_attempt(server, f,
                         is_read(f) ? REQUEST_NOT_LEADER : REQUEST_DONE);
         }
@@ -380,9 +387,9 @@ static void reply(void *self, const struct request_result *result)
     raft_node_status(asked->server->node, &status);
     message[0] = NOTE_ANSWER;
     put_u64(message + 1, asked->id);
-    /* The reply's format supports only the values of enum request_outcome up to
-     * REQUEST_STOPPING. The higher values all describe requests that had no
-     * effect, so they are sent as REQUEST_BUSY. */
+    /* The follower understands only the outcomes from REQUEST_DONE to
+     * REQUEST_STOPPING. Every other outcome means that the request had no
+     * effect, so report it as REQUEST_BUSY. */
     message[HEADER_BYTES] =
         (uint8_t)(result->outcome <= REQUEST_STOPPING ? result->outcome
                                                       : REQUEST_BUSY);

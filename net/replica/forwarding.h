@@ -1,20 +1,19 @@
 /* SPDX-License-Identifier: MIT
  *
  * forwarding.h - forwards writes and reads from a follower to the leader, over
- * the existing Raft connection.
+ * the existing Raft connection. All functions run on the event loop thread.
  *
  * The leader replies with its last applied index. The follower completes the
  * request once it has applied that index too, so the caller then sees
  * up-to-date local state.
  *
- * Requests are normally sent in order of arrival. If the leader changes, they
- * are resent, except for writes that may already have taken effect.
+ * There are two kinds of request:
  *
- * Some callers, such as raftd's HTTP handlers, do their own retries. Their
- * requests are "single-attempt": forwarded only once, and never resent. A
- * nonzero request_params.policy marks such a request.
- *
- * All functions run on the event loop thread. */
+ * - An ordinary request is sent in order of arrival. If the leader changes, it
+ *   is resent, unless it is a write that may have taken effect.
+ * - A "single-attempt" request is sent at once or fails, and is never resent.
+ *   It suits callers that retry by themselves, such as raftd's HTTP handlers.
+ *   They mark it by setting request_params.policy to a nonzero value. */
 #ifndef NET_REPLICA_FORWARDING_H
 #define NET_REPLICA_FORWARDING_H
 
@@ -31,18 +30,17 @@ struct forwarded_request {
     /* The server that the request was sent to; RAFT_NO_SERVER while it waits to
      * be sent. */
     raft_server_id to;
-    /* The earliest time at which to send or resend the request.
-     *
-     * A single-attempt request (see the top of this file) is never resent. For
-     * such a request, this field holds the time at which to give up waiting. */
+    /* When the current wait ends. An ordinary request may then be sent or
+     * resent. A request whose caller handles retries itself is never resent, so
+     * it stops waiting and completes instead. */
     uint64_t retry_ns;
-    /* The leader's last applied index, taken from its reply; 0 until the reply
-     * arrives. The request completes once this server has applied the log up to
-     * that index. */
+    /* The log index that this follower must apply before it completes the
+     * forwarded read or write. The leader supplies its own last applied index
+     * for this. It is 0 until the leader has replied. */
     raft_index read_index;
-    /* The result of applying the write on the leader. Set only for
-     * single-attempt requests (see the top of this file). Other requests
-     * receive the state machine's reply through request_set_reply(). */
+    /* The result of applying the write on the leader. Set only if
+     * request_params.policy is nonzero. Other requests receive the state
+     * machine's reply through request_set_reply(). */
     struct apply_result applied;
     struct forwarded_request *older, *newer;
 };
@@ -71,10 +69,14 @@ bool forward_submit(struct server *server, struct request *request);
 /* Sends, retries, completes or times out the forwarded requests. Called once
  * per event loop iteration. */
 void forward_poll(struct server *server);
-/* Completes all forwarded requests at shutdown. A write that the leader has
- * confirmed gets REQUEST_DONE. Any other write gets REQUEST_UNKNOWN if it was
- * sent, and REQUEST_STOPPING if not. Reads always fail, with either
- * REQUEST_UNKNOWN or REQUEST_STOPPING. */
+/* Completes all forwarded requests at shutdown:
+ *
+ * - A write that the leader has confirmed gets REQUEST_DONE.
+ * - Any other request that was sent gets REQUEST_UNKNOWN.
+ * - An unsent request gets REQUEST_STOPPING.
+ *
+ * As an exception, a read with a nonzero request_params.policy always gets
+ * REQUEST_STOPPING. */
 void forward_stop(struct server *server);
 /* Handles a forwarded request, or a reply to one, from another member. `bytes`
  * is borrowed for the duration of the call. */

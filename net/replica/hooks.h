@@ -16,42 +16,48 @@ struct server_status;
 struct server_hooks {
     void *self;
 
-    /* ---- Hooks called in each loop iteration, in this order
-     * ------------------ */
+    /* ---- Hooks called in each loop iteration, in this order -------------- */
 
     /* Runs before any request is dequeued. */
     void (*before_iteration)(void *self);
     /* Runs before the event loop proposes this iteration's writes, and so
      * before any call to the admit_write hook. */
     void (*before_writes)(void *self, uint64_t now_ns);
-    /* Lets the program propose log entries of its own. */
+    /* Runs after this iteration's client writes have been proposed. The program
+     * may propose entries that no client asked for. For example, raftd ends
+     * expired sessions here. */
     void (*propose_entries)(void *self, uint64_t now_ns);
     /* Runs after server.status has been refreshed. */
     void (*on_status)(void *self);
-    /* Runs after messages and the results of reads and writes have been
-     * sent. */
+    /* Runs at the end of each iteration. By then, Raft messages have been sent,
+     * and clients have been given the results of their reads and writes. */
     void (*after_iteration)(void *self);
 
     /* ---- Writes and reads ------------------------------------------------ */
 
-    /* Decides whether a write may be proposed now. Before returning false, the
-     * hook must either complete the request or postpone it. To postpone it, add
-     * it to server.deferred; the next event loop iteration retries that list
-     * first. */
+    /* Returns true if a client's write may be proposed now. A hook that returns
+     * false must first do one of two things:
+     *
+     * - Answer the request itself, for example with an error.
+     * - Postpone it, by adding it to server.deferred. The next event loop
+     *   iteration retries that list first. */
     bool (*admit_write)(void *self, struct request *request, uint64_t now_ns);
-    /* Returns a hash of this server's access rules, such as its tokens and size
-     * limits. A follower checks a request against its own rules, and forwards
-     * it with their hash. The leader rejects the request if its own hash
-     * differs. Without this hook, the hash is 0. */
+    /* Returns a hash of the settings that decide which client requests are
+     * allowed, such as tokens and size limits. Without this hook, the hash is
+     * 0.
+     *
+     * A follower checks a request itself, and forwards it with this hash. The
+     * leader rejects the request if its own hash differs, because the follower
+     * may have allowed something that the leader forbids. */
     uint64_t (*policy)(void *self);
     /* Renews a client session, once this server has confirmed that it is the
      * leader. The return value becomes request_result.result. */
     uint32_t (*renew_session)(void *self, uint64_t session, uint64_t now_ns);
 
-    /* Asks the program to query the server at this HTTP address about its
-     * cluster. That cluster may have been restored from the same data as ours.
-     * If so, only one of the two may keep serving clients
-     * (membership/clones.h). */
+    /* Reports the HTTP address of a server that may belong to a clone of our
+     * cluster. A clone arises when one backup is restored twice. The hook
+     * should query that server, because only one of the two clusters may keep
+     * serving clients (membership/clones.h). */
     void (*probe_clone)(const char *http_address);
 
     /* ---- The Raft node --------------------------------------------------- */

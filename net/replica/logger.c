@@ -245,8 +245,8 @@ void log_event(enum log_level level, const char *message)
     log_end(&line);
 }
 
-/* Returns the length of the message part of a preformatted line, which ends at
- * the space before the first key=value field. */
+/* Returns the length of the message that precedes the first key=value field in
+ * a log line. For "peer lost addr=x", that is the length of "peer lost". */
 static size_t message_length(const char *words)
 {
     size_t length = strcspn(words, "=");
@@ -276,6 +276,8 @@ void log_preformatted(enum log_level level, const char *words)
 
 /* ---- Writing lines to stderr --------------------------------------------- */
 
+/* Lines wait for the writer thread in a queue of QUEUE_BYTES. logger_flush()
+ * waits up to FLUSH_TIMEOUT_S seconds for that queue to drain. */
 enum { QUEUE_BYTES = 64 * 1024, FLUSH_TIMEOUT_S = 2 };
 
 static struct {
@@ -307,8 +309,9 @@ static bool write_line(const char *text, size_t byte_count)
             text += count;
             byte_count -= (size_t)count;
         } else if (errno == EAGAIN) {
-            /* stderr is full, and another process that shares it has made it
-             * non-blocking. Wait until it accepts more. */
+            /* stderr is full. The write failed instead of blocking, because
+             * another process has put the shared descriptor in non-blocking
+             * mode. Wait until there is room. */
             poll(&to, 1, -1);
         } else if (errno != EINTR) {
             return false;

@@ -46,8 +46,9 @@ struct log_context {
     void *self;
 };
 
-/* Overrides the process-wide settings for the calling thread. `context` is
- * borrowed; NULL removes the override. */
+/* Gives the calling thread its own log level, node name and output function, in
+ * place of the process-wide ones. `context` is not copied, so it must stay
+ * valid. Pass NULL to return to the process-wide settings. */
 void logger_set_thread_context(const struct log_context *context);
 
 /* Sets the term= field of subsequent log lines; 0 omits the field. */

@@ -18,11 +18,12 @@
 
 enum {
     /* The format version, which is the first byte of every command and
-     * snapshot. The built-in key-value store (kv/) uses only lower version
-     * numbers, so its data cannot be mistaken for this library's. */
+     * snapshot. The raftd server starts its own commands and snapshots with
+     * lower numbers. Its data is therefore never mistaken for data written
+     * through this file. */
     VERSION = 0x81,
-    /* Where the program's own bytes start in a command: after the version byte
-     * and the timestamp. */
+    /* Offset of the application's payload in a command. The version byte and a
+     * timestamp come before it. */
     WRITE_OFFSET = 9,
     HEADER_BYTES = 17,
     CHECKSUM_BYTES = 4,
@@ -79,7 +80,7 @@ void machine_adapter_close(struct machine_adapter *state)
     (void)pthread_mutex_destroy(&state->lock);
 }
 
-/* ---- The lock between reading threads and the event loop ----------------- */
+/* ---- The readers-writer lock that protects the state machine ------------- */
 
 const void *machine_adapter_read(struct machine_adapter *state)
 {
@@ -101,17 +102,18 @@ void machine_adapter_read_end(struct machine_adapter *state)
     (void)pthread_mutex_unlock(&state->lock);
 }
 
-/* Locks the state machine for writing once all reading threads have finished,
- * and returns true. Unless `must_wait` is true, gives up after WAIT_MS and
- * returns false. The event loop cannot wait longer, because it must keep
- * sending heartbeats. */
+/* Waits for all reading threads to finish, and locks the state machine for
+ * writing. Returns true on success.
+ *
+ * If `must_wait` is false, gives up after WAIT_MS and returns false. Ordinary
+ * writes use this limit, so that a slow reader cannot delay heartbeats. */
 static bool try_lock(struct machine_adapter *state, bool must_wait)
 {
     const uint64_t until_ns = net_clock_ns() + WAIT_MS * NS_PER_MS;
 
     (void)pthread_mutex_lock(&state->lock);
-    /* If threads are reading the state, keep new readers out until unlock(), so
-     * that they cannot starve this write. */
+    /* If this write has to wait for readers, block new readers until the write
+     * is done. Otherwise a steady stream of readers could delay it forever. */
     state->write_waits |= state->readers > 0;
     while (state->readers > 0) {
         if (must_wait) {
@@ -260,9 +262,9 @@ bool replica_put(struct replica_file *to, const void *bytes, size_t byte_count)
 struct held {
     struct machine_adapter *state;
     uint64_t time_us;
-    /* A point-in-time copy of the state, made by the program's hold() callback.
-     * If the program has no such callback, this is NULL and the state is
-     * serialized into the `file` field instead. */
+    /* A point-in-time copy of the application's state, made by the optional
+     * callback replica_machine.hold(). If the application has no such callback,
+     * this is NULL, and the state is serialized into memory at once. */
     void *view;
     struct replica_file file; /* the snapshot, serialized in memory */
 };

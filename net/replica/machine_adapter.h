@@ -21,17 +21,19 @@ enum { MACHINE_COMMAND_HEADER_BYTES = 10 };
 size_t machine_adapter_encode(uint8_t *command, uint64_t time_us,
                               const void *bytes, size_t byte_count);
 
-/* Returns false for a command that machine_adapter_encode() did not write.
- * Applying such an entry exits the process. */
+/* Returns true if this state machine can apply the entry. An entry that holds a
+ * command must have the format of machine_adapter_encode(). Applying a command
+ * in any other format exits the process. */
 bool machine_adapter_can_apply(const struct raft_entry *entry);
 
 struct machine_adapter {
     const struct replica_machine *machine;
-    /* The pointer that replica_context() returns inside the state machine's
-     * callbacks. machine_adapter_open() sets it to NULL, and its caller may
-     * then change it. */
+    /* The application's own data, which its state machine callbacks can fetch
+     * with replica_context(). NULL by default; set it after
+     * machine_adapter_open(). */
     void *context;
-    /* The program's current state, which the adapter owns. */
+    /* The current contents of the application's state machine. This struct owns
+     * the memory. */
     void *now;
     uint64_t time_us; /* timestamp of the last applied write */
     /* Size of the last snapshot saved or loaded. */
@@ -49,18 +51,24 @@ struct machine_adapter {
  * `machine` must outlive the adapter. */
 bool machine_adapter_open(struct machine_adapter *state,
                           const struct replica_machine *machine);
-/* Frees the program's state. No other thread may still be using it. */
+/* Frees the application's state machine, which `state` holds. No other thread
+ * may still be using it. */
 void machine_adapter_close(struct machine_adapter *state);
-/* Returns the callbacks through which the server drives this adapter. */
+/* Returns the callbacks with which the server applies entries to the
+ * application's state machine, and saves and loads its snapshots. */
 struct server_machine machine_adapter_interface(struct machine_adapter *state);
 
-/* Takes a read lock and returns the program's state. Any thread may call it. */
+/* Takes a read lock on the application's state machine, and returns its
+ * contents. The caller must release the lock with machine_adapter_read_end().
+ * Any thread may call this. */
 const void *machine_adapter_read(struct machine_adapter *state);
 /* Releases the read lock that machine_adapter_read() took. */
 void machine_adapter_read_end(struct machine_adapter *state);
-/* Wakes the reading threads that are blocked by a waiting write. Call this once
- * the event loop has stopped. That write will never be applied, so the readers
- * would otherwise wait forever. */
+/* Unblocks the threads that are waiting to read the state machine. Call this
+ * once the event loop has stopped.
+ *
+ * New readers wait while a write is pending, so that they cannot starve it. A
+ * stopped event loop never applies that write, so they would wait forever. */
 void machine_adapter_stop(struct machine_adapter *state);
 
 #endif
