@@ -51,10 +51,10 @@ const struct option_spec *options_find(const struct option_program *program,
     return NULL;
 }
 
-/* Returns the name to compare with a user's misspelled name, or NULL if there
- * is none. This is the option's flag name or, if `in_environment` is true, the
- * name of its environment variable. Only variables that start with
- * program->prefix are returned. */
+/* Returns an option's name, for use in a "did you mean" suggestion. That is its
+ * flag name, or its environment variable if `in_environment` is true. Returns
+ * NULL if the option has no such name. Variables that do not start with
+ * program->prefix are never suggested. */
 static const char *name_of(const struct option_program *program,
                            const struct option_spec *spec, bool in_environment)
 {
@@ -217,14 +217,13 @@ static void note_ignored(const struct option_program *program, const char *name)
     }
 }
 
-/* Rejects an environment variable whose name looks like a misspelling of a
- * known name. Other unknown variables are ignored, because they may come from
- * another program. For example, Kubernetes sets RAFTD_PORT for a service named
- * raftd.
+/* Rejects an environment variable that looks like a misspelling of a known one.
+ * Other unknown variables are ignored, because they may come from another
+ * program. For example, Kubernetes sets RAFTD_PORT for a service named raftd.
  *
- * Only the part after the program's prefix ("RAFTD_") determines how many typos
- * are tolerated: one for every three letters. If that part has three letters or
- * fewer, only a difference in case counts as a misspelling. */
+ * A name counts as a misspelling if it has at most one wrong letter in three,
+ * not counting the prefix ("RAFTD_"). Names of up to three letters count only
+ * if they differ just in case. */
 static bool check_variables(const struct option_program *program, FILE *err)
 {
     const size_t prefix = program->prefix != NULL ? strlen(program->prefix) : 0;
@@ -293,9 +292,8 @@ lookup_flag(const struct option_program *program, const char *typed, FILE *err)
  * Returns true if `text`, the argument after a boolean flag, is a word such as
  * "true" or "false".
  *
- * The argument could instead be a positional argument that names a directory.
- * The function therefore returns false if `text` starts with a digit or is an
- * existing path. */
+ * The user may instead have meant a directory, as in `--bootstrap 1`. Numbers
+ * and existing paths are therefore not treated as mistakes. */
 static bool is_boolean_word(const char *text)
 {
     bool truth;

@@ -85,9 +85,9 @@ struct option_program {
     /* The prefix of the program's environment variables, such as "RAFTD_", or
      * NULL. */
     const char *prefix;
-    /* An optional buffer that collects unknown environment variables with the
-     * program's prefix. It must start as "", and receives their names,
-     * separated by commas. */
+    /* An optional buffer for the names of unknown environment variables,
+     * separated by commas. Only names that start with `prefix` are collected.
+     * The buffer must initially hold "". */
     char *ignored;
     size_t ignored_bytes;
     size_t positional_max;
@@ -126,8 +126,9 @@ bool options_check_quotes(const struct option_program *program,
 bool options_assign(const struct option_spec *spec, const char *text,
                     char *error, size_t error_bytes);
 
-/* Returns the table entry at position `at`, counting the options first and then
- * the environment-only variables. Returns NULL past the end. */
+/* Returns the program's setting number `at`, or NULL if `at` is past the last
+ * one. The settings in program->specs come first, then those in
+ * program->variables. */
 const struct option_spec *options_at(const struct option_program *program,
                                      size_t at);
 

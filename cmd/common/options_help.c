@@ -15,7 +15,8 @@ void options_usage(const struct option_program *program, FILE *out)
             program->synopsis);
 }
 
-/* Use this in a help text for a non-breaking space. */
+/* A non-breaking space for help texts. It is stored as a tab, so that word wrap
+ * does not split the line there, but is printed as a space. */
 #define NO_BREAK "\t"
 
 /* Prints `text` with word wrap. The cursor starts at column `at`, and each line

@@ -27,12 +27,13 @@ enum {
 
 /* ---- Parsing one line ---------------------------------------------------- */
 
-/* Validates one secret from the secrets file: a client's token, or a key for
- * connections between servers. Returns an error message, or NULL if the secret
- * is valid.
+/* Validates one secret: either a client's token, or a key that servers use to
+ * connect to each other. Returns an error message, or NULL if the secret is
+ * valid.
  *
- * No secret may appear twice. In particular, a key must differ from every
- * token, because clients send their tokens in plaintext. */
+ * No secret may appear twice in the secrets file. Clients send tokens in
+ * plaintext, so a token that is also a key would let an eavesdropper pose as a
+ * server. */
 static const char *check_secret(const struct secrets *secrets, const char *word,
                                 size_t min_bytes)
 {

@@ -3,16 +3,12 @@
  * secrets.h - the secrets file, which authenticates servers and clients. Every
  * server uses the same file. Its lines have these forms:
  *
- *   link KEY
- *       Accept connections from other servers that have this key.
- *   link open
- *       Accept connections from servers without a key, too.
- *   admin NAME TOKEN
- *       Give full access to clients that send this token.
- *   write NAME TOKEN [PREFIX]
- *   read NAME TOKEN [PREFIX]
- *       Give clients that send this token write or read access to the stored
- *       keys that start with PREFIX. */
+ * - `link KEY` accepts connections from servers that know the secret KEY.
+ * - `link open` also accepts connections from servers that have no secret.
+ * - `admin NAME TOKEN` gives full access to clients that send TOKEN.
+ * - `write NAME TOKEN [PREFIX]` gives them write access to the stored keys that
+ *   start with PREFIX.
+ * - `read NAME TOKEN [PREFIX]` gives them read access to those stored keys. */
 #ifndef COMMON_SECRETS_H
 #define COMMON_SECRETS_H
 
@@ -26,8 +22,8 @@
 
 struct secrets {
     struct tls_keys links;
-    /* The number of `link KEY` lines in the file. Unlike links.count, this
-     * excludes the line `link open`, which has no key. */
+    /* The number of keys that servers can use to authenticate each other.
+     * `links` has one more entry if servers may also connect without a key. */
     size_t key_count;
     struct acl_entry acl[ACL_MAX_ENTRIES];
     size_t acl_count;
@@ -38,8 +34,9 @@ struct secrets {
      * `authorization`. */
     enum http_role authorization_role;
     /* True if the file lacks a final newline, which suggests that it is only
-     * partly written. A truncated line can grant too much access. For example,
-     * "write app TOKEN" without its PREFIX covers all keys. */
+     * partly written. That is dangerous, because the last word of a line can
+     * restrict a token to certain keys. If that word is cut off, the token
+     * gives access to all keys. */
     bool may_be_truncated;
 };
 

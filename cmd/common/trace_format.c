@@ -3,17 +3,18 @@
  * trace_format.c - encodes and decodes the records of a trace, and names trace
  * files. A trace has one record for each input to the Raft core.
  *
- * Each record is stored as a Raft message in the network's format, so that
- * traces need no encoding of their own. Some fields get a new meaning. In the
- * network header, the cluster id holds the record's timestamp, and the sequence
- * number holds a checksum of the core's state.
+ * To avoid a second encoding, every record is stored as a Raft message in the
+ * network format. Two fields of the network header are reused:
  *
- * An input that is a Raft message is stored as that message. Its `to` field is
- * overwritten with the sequence number that the message arrived with.
+ * - The cluster id holds the record's timestamp.
+ * - The sequence number holds a checksum of the core's state.
+ *
+ * A received message is stored as itself, except that its `to` field is
+ * replaced by its original sequence number.
  *
  * Any other input, such as a timer tick, is stored as a dummy AppendEntries
- * message. In that message, `to` is 0, `from` is the input's type, and the log
- * entries hold the input's arguments. */
+ * message, recognizable by `to` being 0. Its `from` field holds the type of
+ * input, and its log entries hold the arguments. */
 #include "cmd/common/trace_format.h"
 
 #include <stdio.h>
@@ -116,17 +117,18 @@ bool trace_encode_step(struct trace_buffer *to, uint64_t time_us,
             chunk_bytes = is->byte_count;
             is->byte_count = 0;
             is->done = false;
-            /* The trace omits the snapshot data. frame_decode() would reject
-             * the emptied message unless is_heartbeat is set, so set that flag.
-             * trace_decode_record() clears it again. */
+            /* The trace omits the snapshot data. But frame_decode() accepts an
+             * InstallSnapshot without data only as a heartbeat, so mark it as
+             * one. trace_decode_record() removes the mark. */
             is->is_heartbeat = true;
         }
     }
     return put(to, time_us, core, &m, chunk_bytes);
 }
 
-/* Decodes a recorded input that is not a message, such as a timer tick. The
- * trace stores these inputs inside an AppendEntries message. */
+/* Extracts an input such as a timer tick from `ae`. Traces reuse the network's
+ * message format, so such inputs are wrapped in a dummy AppendEntries
+ * message. */
 static void get_input(const struct raft_append_entries *ae,
                       struct trace_record *record)
 {
@@ -142,9 +144,9 @@ static void get_input(const struct raft_append_entries *ae,
         in->propose = (struct raft_propose){ae->entries, ae->entry_count};
     } else if (in->type == RAFT_IN_CHANGE) {
         in->change = &record->change;
-        /* Copy the membership change only if it has the right size, because the
-         * trace file may be corrupt. Otherwise the change stays empty, and the
-         * replay rejects it as invalid. */
+        /* Check the length before copying, because the trace file may be
+         * corrupt. A wrong length leaves record->change zeroed, which the
+         * replay rejects as an invalid membership change. */
         if (byte_count == sizeof(record->change)) {
             memcpy(&record->change, ae->entries->bytes, byte_count);
         }
@@ -182,8 +184,8 @@ size_t trace_decode_record(const uint8_t *bytes, size_t byte_count,
     if (m->to == 0 && m->type == RAFT_APPEND_ENTRIES) {
         get_input(&m->append_entries, record);
     }
-    /* Validate the input type, because the file may contain well-formed frames
-     * that are not trace records. */
+    /* A valid network message need not be a valid trace record. Check that it
+     * describes an input that the Raft core knows. */
     return record->in.type >= RAFT_IN_START &&
                    record->in.type <= RAFT_IN_SNAPSHOT_FAILED &&
                    (record->in.type != RAFT_IN_MESSAGE || m->to != 0)

@@ -33,9 +33,9 @@ bool trace_encode_image(struct trace_buffer *to, uint64_t time_us,
 /* Appends a trace record for one input that the Raft core has handled. Returns
  * false if memory runs out.
  *
- * If the input is a message, `sequence` must be the sequence number from its
- * network header. Senders use their clock as the sequence number, so this
- * records when the message was sent. */
+ * If the input is a message, pass the sequence number that it arrived with as
+ * `sequence`. Senders derive that number from their clock, so it tells a replay
+ * when the message was sent. */
 bool trace_encode_step(struct trace_buffer *to, uint64_t time_us,
                        const struct raft *core, const struct raft_input *in,
                        const struct raft_effects *out, uint64_t sequence);
@@ -44,8 +44,8 @@ struct trace_record {
     uint64_t time_us; /* microseconds since the Unix epoch */
     /* For a message, the time at which it was sent, by the sender's clock. */
     uint64_t sent_us;
-    /* The value of trace_state_checksum() after the Raft core handled the
-     * input. */
+    /* A checksum of the Raft core's state after it handled this record's input.
+     * A replay uses it to detect that it differs from the recorded run. */
     uint32_t state;
     /* The input that the Raft core was given. If it is a message, do not use
      * its `to` field, which the trace format reuses for other data. */
@@ -54,7 +54,8 @@ struct trace_record {
      * state of the Raft core. The raft_entry is only a container for those
      * bytes. NULL in all other records. */
     const struct raft_entry *image;
-    /* If the input is a membership change, in.change points to this field. */
+    /* Holds the requested membership change, if the input is one. in.change
+     * then points here. */
     struct raft_change change;
 };
 

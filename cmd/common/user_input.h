@@ -16,9 +16,12 @@
  * The description is a static string, meant to end an error message. */
 const char *input_find_bad_char(const char *text);
 
-/* Like input_find_bad_char(), but more lenient, because a path may contain any
- * letters. Reports control characters anywhere, and other suspicious characters
- * only at the start or end. */
+/* Looks for a character in a path that was probably not typed on purpose.
+ * Returns a static description of the first one, or NULL if there is none.
+ *
+ * Control characters are reported anywhere. Unusual spaces and typographic
+ * punctuation are reported only at either end, because real file names contain
+ * them. */
 const char *input_find_bad_char_in_path(const char *path);
 
 /* Normalizes the NUL-terminated contents of a text file in place: removes a

@@ -6,8 +6,8 @@
 
 #define VERSION_NUMBER "0.2.0"
 
-/* BUILD_COMMIT, if the build defines it, is a timestamp: the Unix time of the
- * source's last git commit, as a string. */
+/* The build may define BUILD_COMMIT as the Unix time of the last git commit, in
+ * a string. Despite its name, it is not a commit hash. */
 #ifdef BUILD_COMMIT
 #define VERSION VERSION_NUMBER "+" BUILD_COMMIT
 #else

@@ -27,9 +27,8 @@ void *arena_calloc(struct arena *arena, size_t count, size_t item_bytes);
  * stream open at a time. */
 FILE *arena_text_open(struct arena *arena);
 const char *arena_text_close(struct arena *arena, FILE *out);
-/* Frees the arena's newest blocks, and keeps the oldest `count`. Pass an
- * earlier value of arena->count to return to that point. Pass 0 to free
- * everything. */
+/* Frees everything that was allocated since arena->count had the value `count`.
+ * Pass 0 to free all of the arena's memory. */
 void arena_rewind(struct arena *arena, size_t count);
 
 enum { SIM_EXIT_OUT_OF_MEMORY = 71 }; /* EX_OSERR in sysexits.h */

@@ -9,12 +9,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* A parsed output line about Raft messages. Several lines may have been merged
- * into it.
+/* An output line about a Raft message, split into its parts. For example,
+ * "arrives S1>S2 append" describes a message from server 1 to server 2. The
+ * text before "S1>S2" is `lead`, and the text after it is `rest`.
  *
- * For the line "arrives S1>S2 append", `lead` is "arrives ", `from` is S1, `to`
- * is S2, and `rest` is the text after "S2". `from` is 0 if the line is not
- * about a message. */
+ * `from` and `to` are sets, so that one group can stand for several similar
+ * lines. `from` is 0 if the line is not about a message. */
 struct group {
     const char *lead;
     size_t lead_bytes;
@@ -60,10 +60,12 @@ static struct group parse_line(const char *line)
     return group;
 }
 
-/* Merges `line` into `group`, and returns true, if two conditions hold. First,
- * they must differ only in the sender or only in the receiver. Second, that
- * server must have a higher number in `line` than any in `group`. Otherwise
- * returns false and changes nothing. */
+/* Merges an output line into a group of earlier lines, if they differ only in
+ * the sender or only in the receiver. For example, "S1>S2 append" and "S1>S3
+ * append" become one line with two receivers.
+ *
+ * Servers must be added in ascending order, so that the merged line shows the
+ * true order of the messages. Returns false if the line was not merged. */
 static bool merge_into_group(struct group *group, const struct group *line)
 {
     if (group->from == 0 || line->from == 0 ||

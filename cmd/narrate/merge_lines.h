@@ -3,9 +3,11 @@
  * merge_lines.h - shortens output by merging consecutive lines about similar
  * Raft messages.
  *
- * The lines may differ in the sender or in the receiver, but not in both. For
- * example, four lines become "arrives S1>S2..S5 append ...". Any thread may
- * call these functions. */
+ * Suppose that server S1 sends the same message to S2, S3, S4 and S5. The four
+ * lines "S1>S2 append" to "S1>S5 append" then become "S1>S2..S5 append". Merged
+ * lines may differ in the sender or in the receiver, but not in both.
+ *
+ * Any thread may call these functions. */
 #ifndef NARRATE_MERGE_LINES_H
 #define NARRATE_MERGE_LINES_H
 

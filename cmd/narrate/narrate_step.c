@@ -170,9 +170,9 @@ static void narrate_vote(const struct step *step)
 
     if (has_rule(step, RV_2, true) &&
         rv->asked_term != step->after->current_term) {
-        /* Describe a vote that was granted for a term other than the server's
-         * current term. This happens only in a scenario that disables one of
-         * two rules: adopting newer terms (ALL_2), or rejecting older terms
+        /* The server voted although the request's term differs from its own.
+         * Correct Raft never does that. But a scenario can disable the rule
+         * that adopts newer terms (ALL_2), or the one that rejects older terms
          * (RV_1). */
         NARRATE(step, SENTENCE_MINOR,
                 "@ vote(s) for S%llu while in term %llu, although the "
@@ -363,7 +363,7 @@ static void narrate_append_reply(const struct step *step)
     }
 }
 
-/* ---- Membership changes and client requests ------------------------------ */
+/* ---- Describing membership changes and client requests ------------------- */
 
 static server_set learners_of(const struct server_state *leader)
 {
@@ -451,8 +451,8 @@ void narrate_step(struct narration *narration,
                 "@ start(s) from the state saved on disk.");
     }
     if (sim_event->what == SIM_STARTED || step.before == NULL) {
-        /* A server that has just started has no earlier state to compare with.
-         */
+        /* The sentences below describe how the server's state changed. A server
+         * that has just started has no earlier state. */
         return;
     }
     narrate_role_change(&step);

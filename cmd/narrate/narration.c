@@ -84,17 +84,17 @@ const char *narration_text(struct arena *arena, const struct draft *draft)
             has_servers = true;
         } else if (!has_verb && (strncmp(at, "(s)", 3) == 0 ||
                                  strncmp(at, "(es)", 4) == 0)) {
-            /* "crash(es)" -> "crashes" for one server, "crash" for several. */
+            /* Make the verb agree with its subject: "@ crash(es)" becomes "S1
+             * crashes", but "S1 and S2 crash". */
             if (server_set_count(draft->servers) <= 1) {
                 fputs(at[1] == 'e' ? "es" : "s", out);
             }
             at = strchr(at, ')');
             has_verb = true;
         } else {
-            /* In a template such as "@ vote(s) for S1", '@' stands for server
-             * names and "(s)" for the verb's ending. Only the word after '@' is
-             * the verb, so set has_verb at the end of that word. Any later
-             * "(s)" is part of a user's key or value, and is printed as is. */
+            /* The verb is the word after '@', as in "@ vote(s) for S1". Notice
+             * where it ends, because any later "(s)" belongs to a user's data
+             * and must be printed unchanged. */
             has_verb = has_verb || (has_servers && *at == ' ' && at[-1] != '@');
             fputc(*at, out);
         }

@@ -19,8 +19,11 @@
 enum sentence_importance {
     /* An unimportant event, such as the arrival of a heartbeat. */
     SENTENCE_ROUTINE,
-    SENTENCE_MINOR, /* for example, a vote is cast or an entry is replicated */
-    SENTENCE_MAJOR  /* an election win, a commit, a rejection or a crash */
+    /* An event of medium importance, such as a vote or a replicated entry. */
+    SENTENCE_MINOR,
+    /* An important event, such as an election win, a commit, a rejected request
+     * or a crash. */
+    SENTENCE_MAJOR
 };
 
 enum { NARRATION_MAX_SENTENCES = 64, SENTENCE_BYTES = 240 };
@@ -29,7 +32,9 @@ enum { NARRATION_MAX_SENTENCES = 64, SENTENCE_BYTES = 240 };
  * verb's ending ("(s)"). */
 struct draft {
     enum sentence_importance importance;
-    server_set servers; /* the servers whose names replace '@' in `text` */
+    /* The servers that the sentence is about. The '@' in `text` is replaced by
+     * a list of their names, such as "S1 and S2". */
+    server_set servers;
     char text[SENTENCE_BYTES];
 };
 
@@ -38,13 +43,12 @@ struct narration {
     size_t count;
 };
 
-/* Adds a sentence about the server at `server_index` (0 for S1). If another
- * server already has the same sentence, the two servers share it.
+/* Adds a sentence about the server at `server_index` (0 for S1). Identical
+ * sentences about different servers are merged into one.
  *
- * `format` is a printf format with two extra placeholders, as in "@ vote(s) for
- * S1". '@' becomes the server names. A "(s)" or "(es)" at the end of the verb
- * after '@' is printed without parentheses for one server, and omitted for
- * several.
+ * `format` is a printf format in which '@' stands for the servers' names. The
+ * verb after '@' may end in "(s)" or "(es)". For example, "@ vote(s)" becomes
+ * "S1 votes" or "S1 and S2 vote".
  *
  * Only the first '@' is replaced. Put it before any user-supplied text, which
  * might also contain an '@'. */

@@ -255,12 +255,12 @@ bool server_state_changed(const struct server_state *before,
 
 /* ---- JSON output for the web UI ------------------------------------------ */
 
-/* Prints the server's log as JSON fields, such as "first":5,"log":[[2,"
- * ","x=4"]]. "first" is the index of the first entry printed.
+/* Prints the server's log as two JSON fields. "log" is an array of entries, and
+ * "first" is the log index of its first element.
  *
- * Each entry is [term, kind, command]. The kind is " " for a command, "n" for a
- * no-op, "c" for a configuration, or "s" for a compacted entry. A configuration
- * entry may have a fourth element that lists its members. */
+ * Each entry is [term, kind, command]. The kind is one character: a space for a
+ * command, n for a no-op, c for a configuration, or s for a compacted entry. A
+ * configuration entry may have a fourth element that lists its members. */
 static void print_log(FILE *out, const struct server_state *server,
                       size_t max_entries)
 {

@@ -35,9 +35,9 @@ struct server_state_entry {
     /* The kind of entry: 'n' for a no-op, 'c' for a configuration, 's' if it
      * was compacted into a snapshot, or ' ' for a client command. */
     char mark;
-    /* For a configuration entry, these three fields hold the voters of C_old,
-     * the voters of C_new, and the non-voting members (learners). They are 0
-     * for other kinds of entry, and outside the simulator. */
+    /* The members in a configuration entry: `voters` is C_old, `new_voters` is
+     * C_new, and `learners` do not vote. Only the simulator fills in these
+     * sets. They are empty for other kinds of entry. */
     server_set voters;
     server_set new_voters;
     server_set learners;
@@ -72,10 +72,11 @@ struct server_state {
     /* The last log index that the newest snapshot covers, or 0 if there is no
      * snapshot. */
     raft_index snapshot_index;
-    /* On a leader, the timer ticks until the next heartbeat. On any other
-     * server, the ticks until its election timeout. */
+    /* The number of ticks until the server's election timeout. On a leader, the
+     * number until its next heartbeat. */
     uint32_t ticks_left;
-    /* The index of the last log entry. Compacted entries count too. */
+    /* The length of the log, including compacted entries. This equals the index
+     * of the last entry. */
     size_t entry_count;
     /* How many of the oldest log entries are omitted from `entries`. Only a
      * real server with a long log omits any; the simulator never does. */
@@ -89,10 +90,9 @@ struct server_state {
     /* The term of the last log entry, even if that entry was compacted into a
      * snapshot. */
     raft_term last_term;
-    /* The name of the server's configuration in the latest membership change
-     * (section 6): "C_old", "C_old,new" or "C_new". It stays "C_new" after the
-     * change completes. It is "" before the first change, and if the server has
-     * no configuration. */
+    /* How far the latest membership change has got on this server (section 6):
+     * "C_old", "C_old,new" or "C_new". It is "" if there has been no change, or
+     * if the server has no configuration. */
     const char *config;
     /* The voters in the server's configuration. During joint consensus, these
      * are the voters of C_old. */
@@ -111,9 +111,9 @@ struct server_state {
     /* The number of elements in `peers`; 0 unless the server is a leader. */
     size_t peer_count;
     struct server_state_peer peers[RAFT_MAX_SLOTS];
-    /* The leader's own next_index and match_index, which `peers` omits. All
-     * fields are 0 if this server is not the leader, or is not a member of its
-     * configuration. */
+    /* Unlike in the paper, a leader also keeps a next_index and match_index for
+     * itself. They are here, and not in `peers`. All fields are 0 unless the
+     * server is both the leader and a member of its configuration. */
     struct server_state_peer own_progress;
     size_t pending_write_count;
     /* A description of the pending disk writes, such as "term+vote, append
@@ -130,13 +130,14 @@ struct server_state {
     uint32_t clock_percent;
 };
 
-/* Returns the term and kind of a log entry, with `command` left NULL. Pass NULL
- * for an entry that was compacted into a snapshot. */
+/* Returns the term and kind of a log entry, with `command` left NULL. If
+ * `entry` is NULL, the result describes an entry that was compacted into a
+ * snapshot. */
 struct server_state_entry
 server_state_entry_from(const struct raft_entry *entry);
 /* Copies the members of `config` into `entry`, as bit masks of voters and
- * learners. The server ids must be 1, 2, 3, ..., because each id selects a
- * bit. */
+ * learners. Each server id selects a bit, so it must be between 1 and
+ * SERVER_SET_CAPACITY. */
 void server_state_entry_set_members(struct server_state_entry *entry,
                                     const struct raft_config *config);
 /* Returns the command in `entry` as text, such as "x=4", or "" if `entry` is
@@ -152,10 +153,9 @@ bool server_state_entry_equals(const struct server_state_entry *a,
 /* Fills in `to` from a Raft core's status and configuration, but does not copy
  * the log entries. to->id must already be set.
  *
- * Keep one *c_new variable for all calls, and start it at 0. The function
- * stores the voters of C_new there whenever it sees a joint configuration.
- * Later calls compare the current voters with *c_new, to set to->config to
- * "C_new" or "C_old". */
+ * The function uses *c_new to remember the voters of C_new, so that it can
+ * later tell C_new from C_old. Initialize that variable to 0, and pass the same
+ * one to every call. */
 void server_state_set_status(struct server_state *to,
                              const struct raft_status *status,
                              const struct raft_config *config,
@@ -164,9 +164,9 @@ void server_state_set_status(struct server_state *to,
 /* Returns the state of a real (not simulated) server, including its newest log
  * entries. The entries are allocated in `arena`.
  *
- * The caller must first renumber the server ids in `status` and `config` as 1,
- * 2, 3, and so on. *c_new remembers the voters of C_new between calls; start it
- * at 0 (see server_state_set_status()). */
+ * Server ids are used as bit positions, so `status` and `config` must number
+ * the servers 1, 2, 3, and so on. `c_new` is passed on to
+ * server_state_set_status(). */
 struct server_state server_state_from_core(struct arena *arena,
                                            const struct raft *core,
                                            const struct raft_status *status,

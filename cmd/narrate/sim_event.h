@@ -40,9 +40,11 @@ struct sim_event {
      * receiver for SIM_RECEIVED. */
     size_t server_index;
 
-    /* The Raft message of a SIM_SENT or SIM_RECEIVED event. If the simulated
-     * network duplicates a message, the copy counts as a new message. The copy
-     * gets its own SIM_SENT event in a scenario, but not in a random run. */
+    /* The Raft message that was sent or received.
+     *
+     * The simulated network may duplicate a message. A scripted scenario
+     * reports a separate SIM_SENT event for the duplicate, but a randomized
+     * simulation does not. */
     const struct raft_message *message;
     /* Identifies `message`. The simulated network numbers the messages of all
      * servers 1, 2, 3, ... as they are sent. A message sent over a cut link
@@ -50,18 +52,19 @@ struct sim_event {
     uint64_t number;
     enum sim_delivery delivery;
 
-    /* For SIM_STEPPED: `rules` is an array of rule_count elements. It lists the
-     * Raft rules (raft/rules.h) that the server evaluated while handling the
-     * input. */
+    /* The Raft rules (raft/rules.h) that the server checked while handling an
+     * input, and their number. Set only for SIM_STEPPED events. */
     size_t rule_count;
     const struct raft_rule_event *rules;
     /* True if the server did not delete or replace any log entry in this
      * event. */
     bool log_only_appended;
 
-    /* A log index. For SIM_PROPOSED, it is the first of the entries that the
-     * leader appended. For SIM_APPLIED, it is the applied entry. For
-     * SIM_INSTALLED, it is the last entry that the snapshot covers. */
+    /* The log index that the event is about:
+     *
+     * - the first entry that a leader appended (SIM_PROPOSED);
+     * - the entry that a state machine applied (SIM_APPLIED);
+     * - the last entry in an installed snapshot (SIM_INSTALLED). */
     raft_index index;
     raft_term term;
     const struct raft_entry *entry; /* for SIM_APPLIED */
@@ -80,19 +83,20 @@ struct sim_event {
      * message that the server handled, or to NULL if the input was not a
      * message. */
 
-    /* For SIM_SENT: true if the message is a heartbeat, or a successful reply
-     * to a heartbeat. */
+    /* True if a server sent a heartbeat, or a successful reply to one
+     * (SIM_SENT). Even an idle cluster sends these, so diagrams play them
+     * down. */
     bool is_idle_heartbeat;
-    /* For SIM_STEPPED: true if the server's input came from a timer or a
-     * client, and not from another server. */
+    /* True if a server handled a timeout or a client's request, rather than a
+     * message from another server (SIM_STEPPED). */
     bool is_spontaneous;
     /* For SIM_APPLIED: the entry as text, such as "put x=2". */
     const char *text;
     /* For SIM_STEPPED: the server's state before it handled the input, or NULL
      * if the server has just started. */
     const struct server_state *before;
-    /* For SIM_STEPPED and SIM_STOPPED: the server's state after the event, or
-     * NULL if the state did not change. */
+    /* The server's state after it handled an input (SIM_STEPPED) or went down
+     * (SIM_STOPPED). NULL if the state did not change. */
     const struct server_state *state;
 };
 

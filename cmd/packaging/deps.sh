@@ -42,6 +42,7 @@ is_there() {
     '<'*)
         # Use __has_include to check that the header exists. A plain #include would
         # also fail if the header exists but includes another that is missing.
+        #
         # shellcheck disable=SC2086 # the flags must be split into words
         printf '#if !__has_include(%s)\n#error\n#endif\n' "$1" |
             $cc ${CPPFLAGS:-} -E -x c - >/dev/null 2>&1
@@ -51,9 +52,12 @@ is_there() {
     esac
 }
 
-# Sets $missing to the packages that still need to be installed. The arguments select
-# rows of the table below, by its first column. The second column is a file to look for.
-# The other columns name the file's package in apt, dnf, apk, pacman and Homebrew.
+# Sets $missing to the packages that still need to be installed, for the package groups
+# that the user asked for.
+#
+# Each row of the table in this function names a group, a file to look for, and the
+# package that provides the file. If the package's name varies, the row gives it for
+# apt, dnf, apk, pacman and Homebrew, in that order.
 find_missing() {
     missing=''
     while read -r part what names; do

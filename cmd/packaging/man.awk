@@ -1,8 +1,11 @@
-# man.awk - converts the output of PROGRAM --help into a manual page:
+# man.awk - converts a program's --help output into a manual page.
+#
+# In the input, a line that ends with a colon is a heading. A line indented by two
+# spaces starts a list item, such as an option. The item's description follows after two
+# more spaces, or on the next lines with a deeper indent.
+#
+# Usage:
 #   raftd --help | awk -v version=0.2.0 -v docs=DIR -v scenarios=DIR -f man.awk
-# A line that ends with a colon is a heading. A line indented by two spaces starts a
-# term, such as an option. Its description follows after two more spaces, or on the
-# next lines with a deeper indent.
 
 function plain(text) {
     gsub(/\\/, "\\e", text)

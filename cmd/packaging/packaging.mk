@@ -10,10 +10,11 @@ LIBRARY_NAMES = raftreplica raftreplica-http
 REPLICA_NAMES = ${shell grep '^[a-z]' raft/replica/replica.h | \
 	grep -o 'replica_[a-z_]*(' | tr -d '('}
 
-# Many targets depend on `release`. To save time, `release` builds only the parts needed
-# by the targets that the user named on the command line. A target in LIBRARY_GOALS
-# needs libraftreplica. A target in FULL_GOALS needs the programs and both libraries.
-# Any other target needs the programs.
+# RELEASED lists what the release build must produce. To save time, that depends on the
+# goals on make's command line:
+# - LIBRARY_GOALS need only libraftreplica.
+# - FULL_GOALS need the programs, libraftreplica and libraftreplica-http.
+# - Any other goal needs only the programs.
 LIBRARY_GOALS = library bench-library
 FULL_GOALS = release install check-examples
 RELEASED = $(if $(filter-out $(LIBRARY_GOALS),$(MAKECMDGOALS)),all) \
@@ -27,12 +28,11 @@ library: release ## build the library, build/release/libraftreplica.a (needs onl
 # one object file. All other symbols are made local, so that they cannot clash with
 # names in a user's program.
 #
-# public-replica.o is the Raft server. public-trial.o is the simulator, for programs
-# that call trial_main().
+# public-replica.o exports the Raft server's API. public-trial.o exports trial_main(),
+# which tests a user's state machine in the simulator.
 #
-# public-http.o is the HTTP code together with its own copy of the Raft server. The HTTP
-# code cannot use the server in public-replica.o, because it calls the server's logger.
-# The logger is not public, so public-replica.o hides its symbols from other objects.
+# public-http.o holds the HTTP code and a second copy of the Raft server. The copy is
+# needed because the HTTP code calls the server's logger, which public-replica.o hides.
 $(B)/public-replica.o: PUBLIC = $(REPLICA_NAMES)
 $(B)/public-trial.o: PUBLIC = trial_main
 $(B)/public-http.o: PUBLIC = $(REPLICA_NAMES) http_operators
@@ -51,13 +51,13 @@ endif
 $(B)/libraftreplica.a: $(B)/public-replica.o $(B)/public-trial.o
 $(B)/libraftreplica-http.a: $(B)/public-http.o
 
-# These rules write the pkg-config files. The first two lines of each file point into
-# the source tree; `make install` replaces them with the installed paths.
+# These rules write the pkg-config files. Their `includedir` and `libdir` name the
+# source tree and the build directory, until `make install` substitutes the installed
+# paths.
 #
-# Both libraries contain the Raft server, and a program that uses HTTP must link the
-# copy in libraftreplica-http. The linker takes the first copy that it finds.
-# raftreplica-http.pc therefore names raftreplica under "Requires", which makes
-# pkg-config put -lraftreplica last.
+# Link order matters. The HTTP library has its own copy of the Raft server, and the
+# linker must find that copy first. Listing the plain library under "Requires" makes
+# pkg-config put it last.
 $(B)/raftreplica.pc: PC = 'Description: Raft around your own state machine' \
 	'Cflags: -I$${includedir}' 'Libs: -L$${libdir} -lraftreplica -pthread'
 $(B)/raftreplica-http.pc: PC = 'Description: raftreplica with HTTP for raftctl' \
@@ -89,10 +89,9 @@ $(if $(word 2,x$(DESTDIR)$(bindir)$(libdir)$(includedir)$(datadir)$(mandir)$(doc
 
 INSTALL ?= install
 VERSION = $(shell sed -n 's/.*VERSION_NUMBER "\([0-9.]*\)"/\1/p' cmd/common/version.h)
-# COMMITTED is the Unix time of the last git commit. It is part of the package version,
-# so that newer packages sort higher. In a git clone, the time comes from `git log`. In
-# a source archive, `git archive` has replaced the placeholder in ARCHIVED with the
-# time.
+# The package version includes the Unix time of the last git commit, so that newer
+# packages sort higher. In a source archive, `git archive` has written that time into
+# ARCHIVED. In a git clone, COMMITTED gets it from `git log` instead.
 ARCHIVED = $Format:%ct$
 COMMITTED = $(or $(filter-out ormat%,$(ARCHIVED)),\
 	$(shell git -c safe.directory='*' log -1 --format=%ct 2>/dev/null))

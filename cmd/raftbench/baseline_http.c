@@ -40,8 +40,9 @@ static int respond(struct mg_connection *connection)
 struct empty_server *empty_server_start(uint32_t port_number)
 {
     /* Respond from the begin_request callback of the HTTP library (civetweb),
-     * as raftd does. With an ordinary handler, the library would first spend
-     * time looking for password files. */
+     * as raftd does. An ordinary handler would be slower, because civetweb
+     * first looks for password files to see whether the URL needs
+     * authentication. */
     const struct mg_callbacks callbacks = {.begin_request = respond};
     char listen[32];
     const char *options[] = {"listening_ports",

@@ -10,8 +10,8 @@
 enum {
     /* --verify found a key that is lost or unreadable. */
     BENCH_EXIT_LOST = 1,
-    /* Some requests failed. Never used with --verify, which tolerates failed
-     * requests. */
+    /* Some requests failed. A run with --verify tolerates failed requests, so
+     * it never exits with this status. */
     BENCH_EXIT_ERRORS = 2,
     BENCH_EXIT_UNAVAILABLE = 69, /* no server responded in time */
     /* A local resource failed: memory, a file or a socket. */
@@ -50,8 +50,9 @@ struct settings {
      * (--ceilings). */
     const char *directory;
     enum option_source directory_source;
-    /* The value of --since, a point in time. The mode --first-write reports how
-     * long after this time the first write succeeds. */
+    /* --since: a time in nanoseconds since 1970, such as the moment when a
+     * leader was killed. --first-write measures from then until the first
+     * successful write. */
     const char *since;
 
     bool json;

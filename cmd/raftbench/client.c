@@ -49,18 +49,17 @@ static void send_request(struct client *c, struct user *u)
 static void next_target(struct client *c, struct user *u)
 {
     const size_t first = c->settings->first_target;
-    /* Move to the next of the servers that this client may use, wrapping around
-     * after the last. `at` is the current server's position among them. If a
-     * redirect led to some other server, `at` is out of range, so start again
-     * at the first. */
+    /* Move to the next server in this client's range, wrapping around after the
+     * last. If a redirect led outside the range, go back to its first
+     * server. */
     const size_t at = u->target - first;
 
     u->target = at + 1 < c->settings->target_count ? u->target + 1 : first;
 }
 
-/* Reports a finished request to the done() callback. After a failure, the
- * simulated user also pauses and switches to the next server. `response` is
- * NULL unless the outcome is CLIENT_RESPONDED. */
+/* Reports a finished request to the done() callback. `u` is the simulated user
+ * that sent it. After a failure, `u` pauses and switches to the next server.
+ * `response` is NULL unless the outcome is CLIENT_RESPONDED. */
 static void report(struct client *c, struct user *u,
                    enum client_outcome outcome, const struct response *response)
 {

@@ -16,9 +16,8 @@
 /* The operation that one connection has in flight. */
 struct operation {
     bool is_write;
-    /* False for a request sent during the warm-up of a run with --count. Such a
-     * request does not count toward that limit, so it is left out of the
-     * results too. */
+    /* False if the request is left out of the results. That applies to warm-up
+     * requests when the run is limited to a number of requests (--count). */
     bool is_counted;
     uint32_t key;
     /* Each connection writes its own keys in rotation. This is the connection's
@@ -152,9 +151,10 @@ static void remember_unknown(struct load *load,
             realloc(p->unknown, capacity * sizeof(*grown));
 
         if (grown == NULL) {
-            /* There is no memory to record this write's unknown outcome, so
-             * abort the run. Otherwise --verify could later find the write's
-             * value and wrongly report data loss. */
+            /* Abort the run, because there is no memory to record that this
+             * write may have taken effect. --verify could otherwise find its
+             * value in place of the last acknowledged one, and wrongly report
+             * data loss. */
             load->out_of_memory = true;
             return;
         }
@@ -225,9 +225,9 @@ static void done(void *self, uint32_t connection,
     }
 }
 
-/* Returns the sequence number for a run's first write. It is based on the wall
- * clock, so that a value from an earlier run cannot be mistaken for a new
- * one. */
+/* Returns the sequence number for a run's first write. Each write stores its
+ * sequence number in its value. Starting from the wall clock keeps this run's
+ * values distinct from those of earlier runs. */
 static uint64_t first_sequence(void)
 {
     struct timespec now;

@@ -119,9 +119,8 @@ static bool disk_row(struct bench *b, struct baseline *c, unsigned log_count)
     if (!baseline_disk(c, b->settings->directory, log_count)) {
         return false;
     }
-    /* Report the rate of a single file. c->stats counts the appends to all
-     * log_count files, so the rate must be divided by log_count. Passing a
-     * duration that is log_count times longer does that. */
+    /* Report appends per second and per file. c->stats counts the appends to
+     * all files together, so multiply the duration by the number of files. */
     report_run(&b->report,
                log_count == 1 ? "ceiling: append 128 B + fdatasync"
                               : "ceiling: the same, one of three logs",

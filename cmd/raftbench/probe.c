@@ -17,8 +17,8 @@ struct probe {
     enum question question;
     uint64_t give_up_ns;
     bool answered_yes;
-    /* The index of the server whose response met the condition that we poll
-     * for. */
+    /* The index of the first server that answered yes to `question`, for
+     * example by saying that it is the leader. */
     size_t target;
     uint64_t yes_ns;
 };
@@ -133,8 +133,8 @@ bool probe_first_write(enum protocol protocol, struct targets *targets,
                       .give_up_ns = net_clock_ns() + timeout_ms * NS_PER_MS};
 
     const bool written = ask(&p, targets, 0, targets->count);
-    /* Use the time at which the acknowledgment arrived. The current time may be
-     * later, because ask() also waits for the other servers' responses. */
+    /* Report when a server first acknowledged the write. The current time may
+     * be later, because ask() also waits for the other servers' responses. */
     *at_ns = p.yes_ns;
     return written;
 }

@@ -29,8 +29,8 @@ void protocol_write_request(enum protocol protocol, const char *key,
 /* Builds a read of `key` at the given consistency level. */
 void protocol_read_request(enum protocol protocol, const char *key,
                            enum level level, struct client_request *request);
-/* Builds a request for the server's role. Pass the body of a 200 response to
- * protocol_is_leader(). */
+/* Builds a request that asks a server whether it is the leader. Pass the body
+ * of a 200 response to protocol_is_leader(). */
 void protocol_role_request(enum protocol protocol,
                            struct client_request *request);
 /* Builds a readiness check. Pass the response to protocol_is_ready(). */

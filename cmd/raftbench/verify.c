@@ -11,7 +11,8 @@
 
 enum { CONNECTIONS_MAX = 16, SILENT_FOR_S = 10, MAX_REPORTED = 10 };
 
-/* The key that a connection is currently reading back. */
+/* A read in progress, which checks that a key written by the benchmark was not
+ * lost. Each connection has one at a time. */
 struct question {
     uint32_t key;
     bool again; /* true if the read failed and must be retried */
@@ -60,9 +61,9 @@ static bool next(void *self, uint32_t connection,
     return true;
 }
 
-/* Returns true if it is correct for the key to hold the value of write number
- * `sequence` after the run. That write must be the key's last acknowledged
- * write, or a write to the key with an unknown outcome. */
+/* Returns true if the key may hold the value from write number `sequence` at
+ * the end of the run. The last acknowledged write to the key is allowed. So is
+ * any write to it whose outcome is unknown, such as one that timed out. */
 static bool is_allowed_value(const struct verify *v, uint32_t key,
                              uint64_t sequence)
 {
@@ -138,9 +139,9 @@ static bool verify_target(struct verify *v, struct targets *targets,
         .first_target = target,
         .target_count = 1,
         .start_target = target,
-        /* Start every read at the server being verified. Otherwise, after one
-         * redirect, a connection would send all its later reads straight to the
-         * leader. */
+        /* Start every read at the server being verified. A connection that
+         * remembered a redirect would talk only to the leader from then on, and
+         * leave this server untested. */
         .forget_redirects = true,
         .connection_count = CONNECTIONS_MAX,
         .timeout_ms = v->settings->timeout_ms,

@@ -27,14 +27,13 @@ enum {
     /* After a server has been silent for this long, check with GET /livez
      * whether it is still alive. */
     SILENCE_MS = 1000,
-    /* When a server is silent, raftctl checks with GET /livez whether it is
-     * alive. This is the timeout of that check if raftctl could try another
-     * server instead. */
+    /* How long a silent server gets to answer the liveness check (GET /livez).
+     * The wait is short, because raftctl can then try another server. */
     SHORT_PROBE_MS = 2000,
-    /* The timeout of the GET /livez check when raftctl cannot switch to another
-     * server. raftctl cannot switch once part of a response has arrived. Nor
-     * can it switch after sending a membership change or leadership transfer,
-     * because these are never sent twice. */
+    /* A longer timeout for the liveness check (GET /livez), used when giving up
+     * would fail the whole request. That is so once part of a response has
+     * arrived. It is also so for membership changes and leadership transfers,
+     * which are never sent twice. */
     LONG_PROBE_MS = 20000
 };
 
@@ -204,9 +203,8 @@ static bool rejects_token(const struct reply *reply)
 }
 
 /* Sends the request to one server and reads its response. If the server rejects
- * our access token, the function reloads the secrets file and repeats the
- * request with the tokens in it. That is safe, because a rejected request has
- * no effect. */
+ * our access token, reloads the secrets file and tries the tokens found there.
+ * Repeating the request is safe, because a rejected request has no effect. */
 static bool exchange(struct ctl *c, const char *address, const char *request,
                      const char *change, FILE *file, struct reply *reply)
 {
@@ -224,8 +222,9 @@ static bool exchange(struct ctl *c, const char *address, const char *request,
 /* The state of one call of ctl_request(). */
 struct call {
     const char *request; /* the method and path */
-    /* The request body for a membership change or leadership transfer, and
-     * otherwise NULL. */
+    /* The body of a request that must never be sent twice: a membership change
+     * or a leadership transfer. NULL for other requests, whose body is in
+     * ctl.body. */
     const char *change;
     FILE *file;          /* receives the response body; may be NULL */
     bool retries;        /* retry until ctl.retry_until_ns */
@@ -255,9 +254,9 @@ static bool next_address(const char **list, char address[ADDRESS_BYTES])
 /* Returns true if the request should be sent again. Retries end when time runs
  * out, or when a complete response has a status below 500.
  *
- * After the last server in the list, the function pauses and goes back to the
- * first. But if no server has ever responded, the addresses are probably wrong,
- * so the list is tried only once. */
+ * Once every server has been tried, pauses and starts another round. There is
+ * no second round if no server has ever responded, because the addresses are
+ * then probably wrong. */
 static bool should_retry(const struct ctl *c, struct call *call)
 {
     if (call->reply.is_complete && call->reply.headers.status < 500) {
@@ -336,7 +335,8 @@ static bool try_next_server(struct ctl *c, struct call *call)
         return true;
     }
     snprintf(call->from, sizeof(call->from), "%s", address);
-    c->servers = list_from_here; /* the next request starts with this server */
+    /* This server responded, so make later requests try it first. */
+    c->servers = list_from_here;
     free(call->reply.text);
     call->reply = reply;
     return true;
@@ -344,9 +344,9 @@ static bool try_next_server(struct ctl *c, struct call *call)
 
 /* ---- Turning the response into an exit status and a message -------------- */
 
-/* Moves the response body into `c`. If the caller enabled retries by setting
- * c->retry_until_ns, the raw body goes to c->text. Otherwise the body is parsed
- * into c->json. */
+/* Moves the response body into `c`. Responses to key and session requests need
+ * not be JSON, so they go unparsed to c->text. Only those requests have
+ * call->retries set. All other responses are parsed into c->json. */
 static void store_response(struct ctl *c, struct call *call)
 {
     struct reply *reply = &call->reply;
@@ -481,10 +481,10 @@ void ctl_sanitize(char *text)
 {
     json_sanitize_utf8(text);
     for (char *at = text; *at != '\0'; at++) {
-        const bool is_c1 =
-            memcmp(at, "\xc2", 1) == 0 &&
-            /* The control characters U+0080 to U+009F, in UTF-8. */
-            (unsigned char)at[1] < 0xa0;
+        const bool is_c1 = memcmp(at, "\xc2", 1) == 0 &&
+                           /* UTF-8 encodes the control characters U+0080 to
+                            * U+009F as 0xc2 followed by a byte below 0xa0. */
+                           (unsigned char)at[1] < 0xa0;
 
         if ((unsigned char)*at < ' ' || *at == 0x7f || is_c1) {
             memset(at, '?', is_c1 ? 2 : 1);

@@ -54,10 +54,9 @@ static int create_locked(const char *temp_path)
     const int descriptor =
         open(temp_path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
 
-    /* Lock the file, so that other backups do not remove it as abandoned. A
-     * backup removes a file only after locking it. So on a file system without
-     * flock(), no backup can remove our file, and it is safe to go on without
-     * the lock. */
+    /* Lock the file, so that other backups do not remove it as abandoned. If
+     * the file system does not support flock(), go on without the lock. That is
+     * safe, because other backups remove only files that they have locked. */
     if (descriptor < 0 ||
         ((flock(descriptor, LOCK_EX | LOCK_NB) == 0 || errno != EWOULDBLOCK) &&
          is_same_file(descriptor, temp_path))) {
@@ -74,9 +73,12 @@ static void format_temp_path(const char *name, int number,
     (void)snprintf(temp_path, PATH_BYTES, "%s.raftctl%d", name, number);
 }
 
-/* Creates a temporary file for the backup `name`, and stores its path in
- * `temp_path`. First removes the temporary files of killed backups. On failure,
- * returns NULL with errno set; `temp_path` is then the last path tried. */
+/* Creates a temporary file for the backup `name`, using the first free one of
+ * several numbered names. Stores its path in `temp_path`. Also removes
+ * temporary files that interrupted runs of raftctl left behind.
+ *
+ * On failure, returns NULL with errno set, and leaves the last path tried in
+ * `temp_path`. */
 static FILE *open_temp_file(const char *name, char temp_path[PATH_BYTES])
 {
     int descriptor = -1;

@@ -196,7 +196,8 @@ static const struct command *find_command(const char *name)
  * of them are. The exception is `lock KEY COMMAND...`, where COMMAND and its
  * arguments are stored in ctl.command instead.
  *
- * Also sets ctl.is_literal if any argument follows "--". */
+ * If any argument follows "--", sets ctl.is_literal, so that `put` does not
+ * treat its value as a file name. */
 static int count_own_arguments(const struct option_program *program, int argc,
                                char **argv)
 {
@@ -209,9 +210,9 @@ static int count_own_arguments(const struct option_program *program, int argc,
         if (ctl.is_literal || name == word || word[1] == '\0') {
             is_lock |= words++ == 0 && strcmp(word, "lock") == 0;
         } else if (spec != NULL && spec->argument != NULL) {
-            /* Skip the option's value. The shell splits an unquoted list such
-             * as `a:1, b:2` at the space, so the value continues after an
-             * argument that ends with a comma. */
+            /* Skip the option's value. If it ends with a comma, skip the next
+             * argument too: the shell has split a list such as `a:1, b:2` at
+             * the space. */
             do {
                 word = ++i < argc ? argv[i] : "";
             } while (*word != '\0' && word[strlen(word) - 1] == ',');
@@ -282,8 +283,8 @@ int ctl_main(int argc, char **argv, FILE *out, FILE *err)
         status = ctl_fail(&ctl, CTL_FAILED, "%s: no such key", argv[2]);
     }
     if (*ctl.session != '\0') {
-        /* Destroy the client session that raftctl created to make its writes
-         * safe to retry. Do not report a failure, because the session also
+        /* raftctl created a client session for its writes, and no longer needs
+         * it. Do not report a failure to destroy the session, because it also
          * expires on its own. */
         ctl.err = NULL;
         (void)ctl_session_request(&ctl, "destroy");

@@ -43,12 +43,12 @@ struct ctl {
     /* If not NULL, a buffer of CTL_ERROR_BYTES in which ctl_fail() stores its
      * message instead of printing it. */
     char *error_text;
-    /* The servers to try, as "HOST:PORT,...". When a server responds,
-     * ctl_request() skips the addresses before it, so that the next request
-     * goes to that server first. */
+    /* The servers to try, as "HOST:PORT,...". ctl_request() advances this
+     * pointer to the server that responded, so that the next request tries that
+     * server first. `all_servers` keeps the whole list. */
     const char *servers;
-    /* The path given with --secrets, as long as that file still has to be
-     * loaded. Otherwise NULL. */
+    /* The path given with --secrets, or NULL. Reset to NULL once the file has
+     * been loaded. */
     const char *secrets;
     /* The last response body as parsed JSON, or NULL. The next request frees
      * it. */
@@ -77,22 +77,22 @@ struct ctl {
      * turns retries off. Retries are used for the key and session requests
      * under /v1. */
     uint64_t retry_until_ns;
-    /* The number of writes sent so far. Each write carries its number, so that
-     * the servers can detect a duplicate. */
+    /* The sequence number of the latest write. A retried write keeps its
+     * number, so that the servers can recognize it and apply it only once. */
     uint64_t write_count;
     const char *all_servers; /* the complete list given with --server */
     const char *body;        /* the body of the next request */
     /* The Idempotency-Key header line for the next request, or "" for none. */
     char idempotency_header[96];
     char session[40]; /* the ID of our client session, or "" if there is none */
-    /* The unparsed body of the latest response, with a NUL appended, or NULL if
-     * there is none yet. Only requests with retries (see retry_until_ns) set
-     * this field. Other requests set `json`. */
+    /* The raw body of the latest response to a key or session request, with a
+     * NUL appended. NULL if there is none yet. Responses to other requests are
+     * parsed into `json` instead. */
     char *text;
     size_t body_bytes, text_bytes;
-    /* The log index in the last response's X-Consul-Index header. A read that
-     * passes this index to the server waits until the data has changed after
-     * that index. */
+    /* The log index that the server reported with its last response (header
+     * X-Consul-Index). A later read can send this index back to wait for newer
+     * data. */
     uint64_t index;
     uint64_t sent_ns; /* when the last request was sent (net_clock_ns) */
     int http_status;  /* the last request's HTTP status; 0 if no response */
@@ -102,9 +102,9 @@ struct ctl {
  * argv. */
 int ctl_main(int argc, char **argv, FILE *out, FILE *err);
 
-/* Reports an error, and returns `status`. The message is printed on c->err, or
- * stored in c->error_text. Nothing is printed after a signal or a timeout has
- * interrupted raftctl's requests. */
+/* Reports an error, and returns `status`. If c->error_text is set, the message
+ * is stored there. Otherwise it is printed on c->err, unless a signal or a
+ * timeout has interrupted raftctl. */
 __attribute__((format(printf, 3, 4))) int
 ctl_fail(const struct ctl *c, int status, const char *format, ...);
 
@@ -112,16 +112,19 @@ ctl_fail(const struct ctl *c, int status, const char *format, ...);
 
 /* Sends a request such as "GET /cluster", trying the servers in order.
  *
- * `change` is the body of a membership change or leadership transfer, which is
- * sent at most once. For any other request, pass NULL and put the body in
- * c->body.
+ * Normally, put the request body in c->body and pass NULL as `change`. For a
+ * membership change or leadership transfer, pass the body as `change` instead.
+ * The request is then sent at most once.
  *
- * If `file` is not NULL, the body of a successful response is written there.
- * Otherwise the body is parsed into c->json.
+ * A successful response is written to `file`, or parsed into c->json if `file`
+ * is NULL.
  *
- * Key and session requests set c->retry_until_ns. Such a request is retried
- * until that time. Its response body goes unparsed to c->text, and status 404
- * is returned as CTL_NOT_FOUND. */
+ * For a key or session request, the caller must first set c->retry_until_ns.
+ * That has three effects:
+ *
+ * - Failed attempts are retried until that time.
+ * - The response goes unparsed to c->text.
+ * - HTTP status 404 is returned as CTL_NOT_FOUND. */
 int ctl_request(struct ctl *c, const char *request, const char *change,
                 FILE *file);
 
@@ -129,9 +132,9 @@ int ctl_request(struct ctl *c, const char *request, const char *change,
  * the request in progress. */
 extern atomic_bool ctl_keep_running;
 
-/* Returns a field of a JSON object as text that is safe to print. Returns "-"
- * if the field is missing or empty. Unsafe characters are replaced in the
- * object itself, which still owns the text. */
+/* Returns a field of a JSON object as text that is safe to print, or "-" if the
+ * field is missing or empty. The object owns the text. This modifies the
+ * object: control characters and invalid UTF-8 in the field are overwritten. */
 const char *ctl_display_string(const cJSON *object, const char *name);
 
 /* Replaces control characters and invalid UTF-8 in place, so that text from a
@@ -165,8 +168,9 @@ bool ctl_use_token(size_t attempt);
 
 /* ---- Commands ------------------------------------------------------------ */
 
-/* Each of these functions runs the raftctl command of the same name with
- * c->arguments, and returns the exit status or CTL_NOT_FOUND. */
+/* One function for each raftctl command. Each takes its arguments from
+ * c->arguments, and returns the exit status. For a missing key it may return
+ * CTL_NOT_FOUND instead, and the caller prints the error. */
 int ctl_status(struct ctl *c);
 int ctl_why(struct ctl *c);
 int ctl_log(struct ctl *c);
@@ -203,10 +207,11 @@ int ctl_session_request(struct ctl *c, const char *action);
  * message and returns true. */
 bool ctl_report_if_no_leader(const struct ctl *c);
 
-/* Returns the width of a table column for log indexes near `index`. A cluster
- * that was restored from a backup has 16-digit indexes. To stay above all
- * indexes of the old cluster, its log starts at the time of the restore in
- * microseconds. */
+/* Returns the width of a table column for log indexes near `index`.
+ *
+ * Indexes have 16 digits after a cluster is restored from a backup. The
+ * restored log uses the current time in microseconds as its first index, so
+ * that no old index is reused. */
 static inline int ctl_index_width(raft_index index)
 {
     return index > 9999999999 ? 16 : 10;

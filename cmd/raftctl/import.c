@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: MIT
  *
- * import.c - put --json: imports a file in the format of `consul kv export`,
+ * import.c - implements `raftctl put --json`, which imports keys from a file.
  *
- *     [{"key": "app/colour", "flags": 0, "value": "Ymx1ZQ=="}, ...]
+ * An import is not atomic. The file and the server's limits are therefore
+ * checked before the first write.
  *
- * An import is not atomic, so everything that can be checked is checked before
- * the first write: the file itself, then the server's limits.
- */
+ * The file has the format of `consul kv export`:
+ *
+ *     [{"key": "app/colour", "flags": 0, "value": "Ymx1ZQ=="}, ...] */
 #include <stdlib.h>
 #include <string.h>
 
@@ -250,11 +251,12 @@ static int check_access(const struct import *import, const struct entry *entry)
                          NOTHING_WRITTEN);
 }
 
-/* Checks that the server will accept all imported pairs, without testing each
- * one. The size limit is tested with the largest value. Access is tested with
- * the first and the last key in sort order. An access token covers one key
- * prefix, and if both of these keys have that prefix, so do all keys between
- * them. */
+/* Checks that the server will accept every imported key and value, by testing
+ * only the extremes.
+ *
+ * The largest value tests the size limit. The first and last keys in sort order
+ * test our access rights. Rights cover a key prefix, so they also cover every
+ * key between those two. */
 static int check_with_server(const struct import *import)
 {
     const struct entry *lowest = import->entries;
@@ -289,10 +291,12 @@ static int check_with_server(const struct import *import)
     return CTL_OK;
 }
 
-/* Creates a client session if we have none and some imported pair needs one. A
- * write without a session cannot carry flags, for example, or bytes that are
- * not UTF-8. Call this before the first write, so that a refused session does
- * not leave the import half done. */
+/* Creates a client session if we have none and the import needs one. Without a
+ * session, raftctl must use a simpler request that cannot carry everything,
+ * such as binary values.
+ *
+ * Call this before the first write, so that a refused session does not leave
+ * the import half done. */
 static int require_session_if_needed(const struct import *import)
 {
     if (*import->ctl->session != '\0') {

@@ -6,10 +6,9 @@
  * the paper). raftctl can retry such a write on any server, and the write still
  * takes effect only once.
  *
- * The leader refuses to create a session when the disks are full. Until
- * sessions are first used, it also refuses if some member's software may be too
- * old for them. raftctl then writes without a session, and repeats a write only
- * if the server says that the write had no effect. */
+ * The leader may refuse to create a session, because the disks are full or a
+ * member's software may be too old. raftctl then writes without a session. It
+ * repeats such a write only if the server says that the write had no effect. */
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -66,9 +65,10 @@ static int send_once(struct ctl *c, const char *request)
     c->servers = address;
     c->all_servers = "";
     c->err = NULL;
-    /* Add a dummy Idempotency-Key header, so that ctl_request() treats the
-     * request as a write and can return CTL_OUTCOME_UNKNOWN. The server ignores
-     * the header, because its value is not of the form SESSION:NUMBER. */
+    /* ctl_request() recognizes a write by its Idempotency-Key header, and only
+     * for a write does it report an unknown outcome. So add a dummy header. The
+     * server ignores it, because its value is not of the form
+     * SESSION:NUMBER. */
     snprintf(c->idempotency_header, sizeof(c->idempotency_header),
              "Idempotency-Key: none\r\n");
     const int status = send_with_retries(c, request);
@@ -171,9 +171,9 @@ int ctl_session_request(struct ctl *c, const char *action)
 
 int ctl_prepare_to_write(struct ctl *c)
 {
-    /* First wait until the cluster has a leader. Otherwise, when creating the
-     * session below, we could mistake an election for a refusal by the leader.
-     * Any linearizable read will do for waiting, so look up a nonexistent
+    /* Wait for a leader first. "No leader" and "the leader refuses to create a
+     * session" give the same error, and we must tell them apart below. To wait,
+     * we retry a harmless linearizable read: the lookup of a nonexistent
      * session. */
     int status = send_with_retries(c, "GET /v1/session/info/" NIL_SESSION);
 
@@ -185,8 +185,9 @@ int ctl_prepare_to_write(struct ctl *c)
     if (status == CTL_OK) {
         remember_session(c);
     } else if (status != CTL_NO_LEADER) {
-        /* The failure was not a refusal by the leader. Fall back to
-         * ctl_session_request(), which tries all servers and reports errors. */
+        /* CTL_NO_LEADER would mean that the leader refused the session, and we
+         * would go on without one. After any other error, try again on all
+         * servers, and report the error if it persists. */
         return ctl_session_request(c, "create");
     }
     return CTL_OK;
@@ -222,9 +223,11 @@ bool ctl_can_put_without_session(const struct key_value *pair)
 }
 
 /* Writes a key-value pair after the leader has refused to create a client
- * session. The reason for the refusal may be a member that runs old software.
- * The function therefore uses POST /key, whose log entries old software can
- * read, instead of the usual PUT /v1/kv. */
+ * session.
+ *
+ * This uses POST /key instead of the usual PUT /v1/kv. The refusal may mean
+ * that a member runs old software, and old software can read the log entries of
+ * POST /key. */
 static int put_without_session(struct ctl *c, const struct key_value *pair)
 {
     cJSON *json =
@@ -289,10 +292,9 @@ int ctl_check_value_size(struct ctl *c, const struct key_value *pair)
 {
     char line[REQUEST_LINE_BYTES];
 
-    /* Find out whether the server accepts a value of this size, without writing
-     * anything. To do so, send the value in a request to unlock the key for a
-     * nonexistent session. That request never takes effect, but the server
-     * still checks the value's size. */
+    /* Send the value in a write that can never take effect, but whose size the
+     * server still checks. With "release", the write happens only if the given
+     * session holds a lock on the key, and this session does not exist. */
     format_key_request(line, "PUT", pair->key, "release=" NIL_SESSION);
     set_body(c, pair->value, pair->value_bytes);
     return send_with_retries(c, line);

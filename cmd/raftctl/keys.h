@@ -15,9 +15,11 @@
 
 /* ---- key_requests.c ------------------------------------------------------ */
 
-/* Parses the list of keys in the last response into c->json. `status` is the
- * result of ctl_key_request(). CTL_NOT_FOUND counts as success with an empty
- * list. Any other failure is returned unchanged. */
+/* Parses the response to ctl_key_request() into c->json, as a list of keys.
+ * Pass that call's result as `status`.
+ *
+ * If the request found no keys (CTL_NOT_FOUND), the list is empty and the
+ * result is CTL_OK. If the request failed, returns `status` without parsing. */
 int ctl_parse_keys(struct ctl *c, int status);
 
 /* Returns a string field of a JSON object, or the digits of a numeric field.
@@ -35,12 +37,13 @@ struct key_value {
 /* Waits for a leader, and creates a client session so that writes are safe to
  * retry. Call this once before ctl_put_pair() or ctl_delete_keys().
  *
- * If the leader refuses to create a session, the result is still CTL_OK and
- * c->session stays empty. Writes are then sent without a session where
- * possible. */
+ * Most writes also work without a session. So if the leader refuses to create
+ * one, the result is still CTL_OK, and c->session stays empty. */
 int ctl_prepare_to_write(struct ctl *c);
 
-/* Returns true if ctl_put_pair() can write this pair without a session. */
+/* Returns true if this pair can be written without a client session. Such a
+ * write is sent as two JSON strings. The key and value must therefore be valid
+ * UTF-8, the key must not be empty, and pair->flags must be 0. */
 bool ctl_can_put_without_session(const struct key_value *pair);
 
 /* These functions write a key, or delete a key or prefix. The operation takes
@@ -49,7 +52,7 @@ bool ctl_can_put_without_session(const struct key_value *pair);
 int ctl_put_pair(struct ctl *c, const struct key_value *pair);
 int ctl_delete_keys(struct ctl *c, const char *key, bool is_prefix);
 
-/* Asks whether the server accepts a value of this size. Writes nothing. */
+/* Asks whether the server accepts a value of this size, without storing it. */
 int ctl_check_value_size(struct ctl *c, const struct key_value *pair);
 
 /* ---- import.c ------------------------------------------------------------ */

@@ -30,8 +30,9 @@ enum {
     MIN_TTL_SECONDS = 10,
     MAX_TTL_SECONDS = 86400,
     MAX_TIMEOUT_SECONDS = 365 * 86400,
-    /* The user's command gets SIGTERM this many seconds before the lock can
-     * expire. The margin leaves time to send SIGKILL too. */
+    /* If raftctl cannot renew the lock, the user's command gets SIGTERM this
+     * many seconds before the lock can expire. That leaves time to send SIGKILL
+     * too. */
     MARGIN_SECONDS = JOB_KILL_SECONDS + 1,
     /* The time allowed for releasing the lock after a failure. */
     CLEANUP_SECONDS = 3,
@@ -40,8 +41,9 @@ enum {
     RENEWER_STACK_BYTES = 1 << 20
 };
 
-/* Returns the time at which the user's command must be terminated, unless the
- * lock's session is renewed again. */
+/* Returns the time until which the user's command may run. The command must not
+ * outlive the lock, so this is shortly before the lock can expire. Each renewal
+ * of the lock postpones it. */
 static uint64_t lease_end_ns(const struct lock *lock)
 {
     return lock->renewed_ns + (lock->ttl_seconds - MARGIN_SECONDS) * NS_PER_S;
@@ -98,8 +100,9 @@ static int refresh(struct lock *lock)
     return lock_read(lock);
 }
 
-/* Returns true if a request's failure may be temporary: the cluster has no
- * leader, the response was truncated (CTL_FAILED), or its status is 5xx. */
+/* Returns true if a request's failure may be temporary. `status` is the
+ * request's enum ctl_status, where CTL_FAILED can result from a truncated
+ * response. */
 static bool is_outage(const struct lock *lock, int status)
 {
     return status == CTL_NO_LEADER || status == CTL_FAILED ||
@@ -132,9 +135,9 @@ static int wait_for_lock(const struct ctl *c, struct lock *lock)
                     "locked: use a separate key for the lock",
                     lock->key);
             }
-            /* --try allows only one attempt to lock the key. An attempt can
-             * fail although the key looks free: for example, the servers block
-             * a key for a while after its holder's session ends. */
+            /* With --try, give up after one failed attempt, even though the key
+             * looks free. It may stay unavailable for a while: after a holder's
+             * session ends, the servers delay the next lock. */
             if (has_tried && c->try_once) {
                 return CTL_LOCK_HELD;
             }
@@ -227,8 +230,9 @@ static void *run_renewer(void *context)
     while (ctl_keep_running && renewer->loss == NULL) {
         int status = lock_renew(lock);
 
-        /* Tell the main thread how long the user's command may now run. Do so
-         * before lock_read(), which may block for seconds. */
+        /* The user's command may run only while the lock is sure to be ours,
+         * and a renewal extends that time. Tell the main thread now, because
+         * lock_read() may block for seconds. */
         renewer->lease_end_ns = lease_end_ns(lock);
         if (status == CTL_OK && lock->state != LOCK_NO_SESSION) {
             status = lock_read(lock);
@@ -350,7 +354,8 @@ static int exit_status_of(struct ctl *c, const struct job *job)
         return WEXITSTATUS(wait_status);
     }
     /* If the user's command died after Ctrl-C, make raftctl die of SIGINT too.
-     * Otherwise a shell script that called raftctl would keep running. */
+     * A shell aborts its script on Ctrl-C only if the running program dies of
+     * that signal. */
     if (job->got_sigint) {
         c->exit_signal = SIGINT;
     }
@@ -474,9 +479,10 @@ static int lock_and_run(struct ctl *c, struct lock *lock,
     job_set_signal_handler(on_signal);
     const int status = acquire(c, lock, timeout_seconds);
 
-    /* Replace on_signal() with the handler that forwards signals to the user's
-     * command. Do so before reading caught_signal. Otherwise on_signal() could
-     * catch a signal just after that read, and the signal would be lost. */
+    /* Once we hold the lock, switch to the handler that forwards signals to the
+     * user's command. Switch first, and only then check whether the old handler
+     * caught a signal. In the other order, a signal that arrived in between
+     * would be lost. */
     if (status == CTL_OK) {
         job_record_signals();
     }

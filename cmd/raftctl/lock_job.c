@@ -100,9 +100,9 @@ void job_record_signals(void)
 
 /* Handles Ctrl-Z: suspends the user's command, and then raftctl.
  *
- * The command gets SIGSTOP, because the usual SIGTSTP would not stop it. The
- * kernel does not let SIGTSTP stop a process group that has no parent in the
- * same POSIX session, and the command has a session of its own. */
+ * The command gets SIGSTOP instead of the usual SIGTSTP. It runs in its own
+ * POSIX session, which makes its process group "orphaned", and SIGTSTP does not
+ * stop such a group. */
 static void suspend(const struct job *job, int stop_signal)
 {
     processes_signal(job->command.pid, SIGSTOP);
@@ -157,7 +157,7 @@ static _Noreturn void run_watchdog(int input, uint64_t deadline_ns)
      * kill both. */
     (void)setsid();
     if (!receive_number(input, &leader)) {
-        _exit(0); /* the command never started */
+        _exit(0); /* no command was started, so there is nothing to watch */
     }
     while (is_open && net_clock_ns() < deadline_ns) {
         if (poll(&readable, 1, POLL_MS) > 0) {
@@ -209,11 +209,11 @@ static bool start_watchdog(struct job *job)
     return true;
 }
 
-/* Runs in the child process, and executes the user's command.
+/* Runs in a child process, and executes the user's command.
  *
- * The watchdog process needs the child's pid to terminate the command when the
- * lock expires. The child sends the pid itself, because raftctl could be killed
- * right after fork(). */
+ * First sends its own pid to the watchdog, the process that terminates the
+ * command when the lock expires. The parent cannot be trusted to send the pid,
+ * because it could be killed right after fork(). */
 static _Noreturn void exec_command(char **command, int watchdog_pipe,
                                    int error_pipe)
 {
@@ -260,9 +260,9 @@ bool job_start(struct job *job, char **command, uint64_t deadline_ns)
         close_keeping_errno(job->watchdog_pipe);
         return false;
     }
-    /* raftctl sends deadlines through a pipe to the watchdog, the process that
-     * terminates the user's command. Ignore SIGPIPE, so that such a write does
-     * not kill raftctl if the watchdog has exited. */
+    /* After each renewal of the lock, raftctl writes the new deadline to the
+     * watchdog process through a pipe. Ignore SIGPIPE, so that raftctl survives
+     * if the watchdog has exited. */
     set_handler(SIGPIPE, SIG_IGN);
     return true;
 }

@@ -5,13 +5,12 @@
  *
  * The job may run only until a deadline, which the caller extends whenever it
  * renews the lock. A separate watchdog process terminates the job when the
- * deadline passes or raftctl exits. The watchdog works even if raftctl is
- * suspended or killed.
+ * deadline passes or raftctl exits. This works even if raftctl is suspended or
+ * killed.
  *
- * The job runs in a new POSIX session, so its processes can be found by their
- * session id. A process group would not work for this purpose, because programs
- * such as timeout(1) leave their group. A background group also cannot read
- * from the terminal.
+ * The job runs in a new POSIX session, whose id identifies its processes. A
+ * process group would have two drawbacks: programs such as timeout(1) leave
+ * their group, and a background group cannot read from the terminal.
  *
  * Only one job may exist at a time. Call all functions from the main thread.
  * All times come from net_clock_ns(). */
@@ -71,12 +70,13 @@ void job_set_signal_handler(void (*handler)(int));
  * command. Call this before job_start(). */
 void job_record_signals(void);
 
-/* Starts the user's command and a watchdog process. The watchdog terminates the
- * command at deadline_ns. Call this before creating any thread.
+/* Starts the user's command, and a watchdog process that terminates the command
+ * at deadline_ns. Call this before creating any thread. Returns false and sets
+ * errno if fork() or pipe() fails.
  *
- * Returns false and sets errno if fork() or pipe() fails. A failed exec still
- * returns true, but sets job->exec_error. The child then exits with 126 or
- * 127. */
+ * If the command cannot be executed, the function still returns true, but sets
+ * job->exec_error. The command then appears to exit with status 126 or 127, as
+ * in a shell. */
 bool job_start(struct job *job, char **command, uint64_t deadline_ns);
 
 /* Call this after renewing the lock. It postpones the deadline at which the
@@ -89,11 +89,11 @@ void job_extend(struct job *job, uint64_t deadline_ns);
 enum job_state job_poll(struct job *job);
 
 /* Terminates all remaining processes of the user's command, with SIGTERM and
- * later SIGKILL. Also ends the watchdog process. Call this exactly once after
- * job_start() has succeeded.
+ * later SIGKILL. Also ends the watchdog process that job_start() created. Call
+ * this exactly once after job_start() has succeeded.
  *
- * Returns false if the job's deadline had passed, so that the watchdog had
- * already terminated the command. */
+ * Returns false if the command had already been terminated for running past its
+ * deadline. */
 bool job_terminate(struct job *job);
 
 /* Returns true once the user's command and all processes that it started have

@@ -51,9 +51,9 @@ bool lock_reached_server(const struct lock *lock)
 
 /* Sends a PUT request, and retries it on other servers if necessary.
  *
- * Every request in this file is safe to repeat. A transaction requires the key
- * to be unchanged, so it cannot succeed twice. Creating a session twice only
- * leaves an unused session, which expires. */
+ * Retrying is safe for every request in this file. A write to the lock's key
+ * requires the key to be unchanged, so it cannot succeed twice. A client
+ * session that is created twice leaves only an unused one, which expires. */
 static int send_put(struct lock *lock, const char *path, const char *suffix,
                     const char *body)
 {
@@ -73,9 +73,11 @@ static int send_put(struct lock *lock, const char *path, const char *suffix,
 
 /* ---- The session --------------------------------------------------------- */
 
-/* Creates the session that will hold the lock. With "Behavior":"release", the
- * servers keep the lock's key when the session ends. Deleting the key could
- * erase data that someone has stored there in the meantime. */
+/* Creates the client session that will hold the lock.
+ *
+ * When a session ends, the servers can either delete its keys or just release
+ * them. We ask for "release", because deleting could erase data that another
+ * client has stored in the key. */
 static int create_session(struct lock *lock)
 {
     char body[96];
@@ -147,9 +149,9 @@ static void examine_pair(struct lock *lock, const cJSON *pair)
 
 int lock_read(struct lock *lock)
 {
-    /* The read below waits up to wait_seconds for the key to change. We cannot
-     * renew our session meanwhile, so wait less if the session expires
-     * quickly. */
+    /* The read below waits up to wait_seconds for the key to change. Meanwhile
+     * we cannot renew our session to keep it alive, so wait less if its time to
+     * live is short. */
     const int wait_seconds = lock->ttl_seconds < 15 ? 1 : 2;
     char query[64];
 
@@ -173,12 +175,13 @@ static void begin_operation(FILE *out, const char *verb, const char *key)
     json_write_string(out, key, strlen(key));
 }
 
-/* Locks or unlocks the key, as `verb` says, and sets the key's value to the
- * base64 `value`.
+/* Locks or unlocks the key, as `verb` says, and stores the base64 `value` in
+ * it. Returns CTL_LOCK_HELD in any of these cases:
  *
- * Returns CTL_LOCK_HELD for any conflict. There is a conflict if the key has
- * changed since our last read, or if our session has ended. When locking, there
- * is also a conflict if the previous holder's session ended only recently. */
+ * - The key has changed since our last read.
+ * - Our session has ended.
+ * - We are locking during the lock-delay, a waiting period after the previous
+ *   holder's session has ended. */
 static int write_if_unchanged(struct lock *lock, const char *verb,
                               const char *value, uint64_t flags)
 {
@@ -239,10 +242,11 @@ int lock_release(struct lock *lock)
     lock->wait_index = 0;
     int status = lock_read(lock);
 
-    /* Unlock the key before destroying our session. Otherwise the servers would
-     * block the key for a while, and the next client would have to wait. The
-     * unlock request also writes an empty value, so skip it if another client
-     * has stored data in the key. */
+    /* Unlock the key before destroying our session. If a session ends while it
+     * holds a lock, the servers make the next client wait for a while.
+     *
+     * But unlocking erases the key's value, so skip it if another client has
+     * stored data there. */
     if (status == CTL_OK && lock->state == LOCK_OURS && lock->may_clear) {
         status = write_if_unchanged(lock, "unlock", "", 0);
     }

@@ -3,12 +3,12 @@
  * lock_key.h - the requests that implement a lock.
  *
  * A lock is a key in the store, held by a client session. The holder stores its
- * host name as the key's value. It also sets the key's `flags` field to a
- * special number, which distinguishes a lock from user data.
+ * host name as the key's value. It also tags the key with a magic number (in
+ * `flags`), so that the value is not mistaken for user data.
  *
- * User data must never be overwritten. Before each write, these functions
- * therefore read the key to see what it contains. The write fails if the key
- * has changed since that read.
+ * Locking must never overwrite user data. Each write is therefore a
+ * compare-and-swap: we read the key, check its value, and write only if the key
+ * is still unchanged.
  *
  * Only one thread at a time may use a lock. The functions print nothing. They
  * return an enum ctl_status, and leave any error message in lock->error. */
@@ -38,21 +38,22 @@ struct lock {
 
     /* What the last read of the key found. */
     enum lock_state state;
-    /* True if the key's value is user data, and not a lock holder's host
-     * name. */
+    /* True if the key holds user data. Locking would overwrite that data,
+     * because it stores the holder's host name in the key. */
     bool holds_data;
-    /* True if the key's value is safe to erase when we unlock. It is safe if
-     * the value is empty, or is the host name that we stored when locking. */
+    /* True if unlocking may erase the key's value. Locking stores our host name
+     * there, and only that name or an empty value may be erased. */
     bool may_clear;
     /* The log index of the key's last change, or 0 if the key does not
      * exist. */
     uint64_t modify_index;
-    /* If nonzero, the next read of the key waits for a change after this log
-     * index. */
+    /* If nonzero, the next read waits until the key has a change that is newer
+     * than this log index. */
     uint64_t wait_index;
 };
 
-/* Prepares a lock that uses the servers and secrets of c. Sends no request. */
+/* Initializes *lock, without sending any request. Later requests use the server
+ * addresses and credentials from raftctl's options in `c`. */
 void lock_init(struct lock *lock, const struct ctl *c, const char *key,
                uint32_t ttl_seconds);
 
@@ -76,8 +77,9 @@ int lock_read(struct lock *lock);
  * to learn who holds the lock. */
 int lock_try_acquire(struct lock *lock);
 
-/* Unlocks the key if we hold it, and destroys our session. If another client
- * has stored a value in the key meanwhile, that value is kept. */
+/* Unlocks the key if we hold it, and destroys our session. Locks are advisory,
+ * so another client may have stored data in the key while we held it. That data
+ * is kept. */
 int lock_release(struct lock *lock);
 
 #endif

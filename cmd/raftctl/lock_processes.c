@@ -23,9 +23,9 @@
  * them. */
 struct scan {
     pid_t leader;
-    /* The signal to send to each process found, or 0 for none. The scan does
-     * not signal the process group of the POSIX session's leader, because the
-     * caller signals that whole group with one kill(). */
+    /* The signal to send to each process found, or 0 for none. Processes in the
+     * process group `leader` are skipped, because the caller signals that whole
+     * group with one kill(). */
     int signal_number;
     bool found_any;
 };
@@ -40,8 +40,9 @@ static void visit(struct scan *scan, pid_t pid)
 
 #ifdef __APPLE__
 
-/* Calls visit() for each running process of the POSIX session. Returns false if
- * the system's process list is unavailable. */
+/* Finds the running processes whose POSIX session id is scan->leader, and
+ * passes each to visit(). Returns false if the system's process list is
+ * unavailable. */
 static bool scan_session(struct scan *scan)
 {
     int name[] = {CTL_KERN, KERN_PROC, KERN_PROC_ALL};
@@ -50,7 +51,8 @@ static bool scan_session(struct scan *scan)
     if (sysctl(name, 3, NULL, &bytes, NULL, 0) != 0) {
         return false;
     }
-    bytes *= 2; /* leave room for processes that start before the next call */
+    /* More processes may start before the second sysctl() fetches the list. */
+    bytes *= 2;
     struct kinfo_proc *list = malloc(bytes);
     const bool is_listed =
         list != NULL && sysctl(name, 3, list, &bytes, NULL, 0) == 0;
@@ -100,8 +102,9 @@ static bool proc_shows_us(void)
            strtol(self, NULL, 10) == getpid();
 }
 
-/* Calls visit() for each running process of the POSIX session. Returns false if
- * the system's process list is unavailable. */
+/* Finds the running processes whose POSIX session id is scan->leader, and
+ * passes each to visit(). Returns false if the system's process list is
+ * unavailable. */
 static bool scan_session(struct scan *scan)
 {
     DIR *proc = proc_shows_us() ? opendir("/proc") : NULL;

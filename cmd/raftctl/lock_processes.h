@@ -17,8 +17,8 @@
  * that created the session; it may have exited. */
 void processes_signal(pid_t leader, int signal_number);
 
-/* Returns true if any process is still running in the POSIX session that the
- * process `leader` created. */
+/* Returns true if any process is still running in a POSIX session. `leader` is
+ * the pid of the process that created the session with setsid(). */
 bool processes_remain(pid_t leader);
 
 #endif

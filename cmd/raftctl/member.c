@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: MIT
  *
  * member.c - `raftctl member` lists, adds and removes members, and `raftctl
- * transfer` transfers leadership. Before a membership change, raftctl shows the
- * quorum that each stage of joint consensus needs (section 6, Figure 11).
- */
+ * transfer` transfers leadership.
+ *
+ * Before a membership change, raftctl shows the quorum that each stage of joint
+ * consensus needs (section 6, Figure 11). */
 #include <stdlib.h>
 #include <string.h>
 
@@ -50,9 +51,9 @@ static const char *label_of(const cJSON *member)
     return strcmp(name, "-") != 0 ? name : ctl_display_string(member, "raft");
 }
 
-/* Adds a member to `config`, a joint configuration that exists only to show the
- * user a planned membership change. The member is put into C_old if it is a
- * voter now, and into C_new if `is_in_new` is true. */
+/* Adds a member to `config`, which is a preview of a membership change for the
+ * user. A current voter goes into C_old. The member goes into C_new if
+ * `is_in_new` is true. */
 static void add_member(struct raft_config *config, const cJSON *member,
                        bool is_in_new)
 {
@@ -104,12 +105,12 @@ static cJSON *find_member(const struct ctl *c, const cJSON *members,
     return NULL;
 }
 
-/* Returns true if the leader can reach a majority of `members`, the members
- * after a planned change. Otherwise prints the unreachable members, and warns
+/* Returns true if the leader can reach a majority of the planned new
+ * configuration, `members`. Otherwise prints the unreachable members, and warns
  * that the cluster will reject the change.
  *
- * A server that is being added is assumed to be reachable. The leader checks
- * that assumption before it starts the change. */
+ * A server that is being added counts as reachable here. The real check for
+ * that server comes later, on the leader. */
 static bool check_new_quorum(const struct ctl *c, const cJSON *members)
 {
     const int count = cJSON_GetArraySize(members);

@@ -86,9 +86,9 @@ static int print_records(const struct ctl *c, const char *path,
                            "was torn by a crash, or is corrupt");
 }
 
-/* A replacement for file_ops.open that always opens the path in `self`, and
- * ignores `directory` and `name`. It lets raftctl use the server's own log
- * reader on any file that the user names. */
+/* Opens the file that the user named, whose path is in `self`. The server's log
+ * reader calls this to open a file in its data directory. Ignoring `directory`
+ * and `name` lets raftctl use that reader on any file. */
 static int open_user_path(void *self, int directory, const char *name,
                           int flags)
 {

@@ -53,15 +53,13 @@ static void reload_secrets(void)
     }
 }
 
-/* Switches to another access token after a server has rejected ours.
+/* Switches to another access token after a server has rejected ours. Call this
+ * with `attempt` = 0, 1, 2, ... to try the tokens in the secrets file in order.
+ * Returns false when none is left.
  *
- * While an operator is replacing a token, the secrets file holds both the old
- * and the new one. The candidates are therefore all tokens with the same rights
- * (role and key prefix) as raftctl's default token. The default is the file's
- * first token of the most powerful role.
- *
- * Selects candidate number `attempt`, in file order. Returns false if there is
- * no such candidate. */
+ * This keeps raftctl working while an operator replaces a token, when the file
+ * holds both the old and the new one. Only tokens with the same rights (role
+ * and key prefix) as raftctl's default token are tried. */
 bool ctl_use_token(size_t attempt)
 {
     const char *prefix = NULL;

@@ -34,8 +34,8 @@ static void print_delete(const struct ctl *c, const cJSON *pair)
         fputs("}\n", c->out);
         return;
     }
-    /* When only one key is watched, standard output is reserved for that key's
-     * values. Its deletion is then reported on standard error. */
+    /* When only one key is watched, report its deletion on standard error. That
+     * way, standard output contains nothing but the key's values. */
     FILE *out = c->recurse ? c->out : c->err;
 
     fputs("delete\t", out);
@@ -147,9 +147,9 @@ static int await_changes(struct ctl *c, cJSON **known)
     int status = ctl_key_request(c, "GET", c->arguments[0], query);
 
     /* The response "null" means that no key has changed. The server can tell
-     * from the `known` parameter, which holds the number of keys that we have
-     * and their newest log index. (An older server sends the same keys again
-     * instead.) */
+     * from the key count and newest log index that we sent: a write raises the
+     * index, and a deletion lowers the count. An older server sends the same
+     * keys again instead. */
     if (status == CTL_OK && strcmp(c->text, "null") == 0) {
         return CTL_OK;
     }

@@ -3,9 +3,9 @@
  * admission.c - the checks that the leader makes before it proposes a write.
  *
  * First, every member's software must be new enough to read the command.
- * Second, the command must not lock a key that is in its lock-delay. That is a
- * waiting period that begins when the session of the key's previous holder
- * ends. */
+ *
+ * Second, the command must respect the lock-delay. After a client session ends,
+ * nobody may lock the keys that it held until that delay has passed. */
 #include "cmd/raftd/raftd.h"
 #include "kv/session.h"
 
@@ -32,9 +32,10 @@ uint16_t sessions_min_protocol_version(uint8_t version)
                          : 0;
 }
 
-/* Returns true if every member is known to speak protocol version `min_version`
- * or newer. Otherwise rejects the write and returns false. An older server
- * could not read the committed log entry, and would be stuck there forever. */
+/* Returns true if every member is known to be new enough to read this write,
+ * which means speaking protocol `min_version` or later. Otherwise rejects the
+ * write and returns false. Once committed, the write would leave an older
+ * server stuck forever. */
 static bool all_can_read(struct raftd *raftd, struct request *write_request,
                          uint16_t min_version)
 {
@@ -93,10 +94,10 @@ static bool is_retry(struct raftd *raftd,
     return reader->session != 0 && reader->number <= last;
 }
 
-/* Looks for an operation in the command that locks a key too soon after the
- * previous holder's session ended. Returns the position of the first such
- * operation, or -1 if there is none. Also sets *locks to true if the command
- * locks any key. */
+/* Returns the position of the command's first operation that violates a
+ * lock-delay, or -1 if none does. (After a lock holder's session ends, nobody
+ * may lock the key until that delay has passed.) Also sets *locks to true if
+ * the command locks any key. */
 static int find_locks(struct raftd *raftd, struct kv_operation op,
                       struct kv_command_reader reader, uint64_t now_ns,
                       bool *locks)

@@ -24,9 +24,9 @@ static bool read_file(struct raftd *raftd, char *reason, size_t bytes)
     if (new.may_be_truncated && raftd->auth.tls != NULL) {
         snprintf(reason, bytes, "%s: " SECRETS_TRUNCATED_MESSAGE,
                  options->secrets);
-        /* The secrets file looks half written, so keep the old secrets. At
-         * startup (auth.tls is NULL) there are no old secrets, so such a file
-         * is accepted. */
+        /* The file may be half written, so keep the old secrets. This applies
+         * only to a reload, which is when auth.tls is already set. At startup
+         * there are no old secrets to fall back on. */
         return false;
     }
     if (new.acl_count > 0 && new.key_count == 0 &&
@@ -72,10 +72,10 @@ int auth_load(struct raftd *raftd)
     if (path == NULL) {
         return 0;
     }
-    /* File timestamps are compared in whole seconds, so two changes within one
-     * second look like one. If the file was changed during the current second,
-     * force a later reload. Clearing the recorded inode number makes the file
-     * look changed. */
+    /* We notice changes to the file by its timestamp, in whole seconds. If the
+     * file changed during this second, a further change could go unnoticed. So
+     * record a wrong inode number, which makes the file look changed and forces
+     * a later reload. */
     if (stat(path, &auth->read) == 0 && auth->read.st_ctime >= time(NULL)) {
         auth->read.st_ino = 0;
     }

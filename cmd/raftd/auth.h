@@ -13,8 +13,8 @@
 
 struct auth {
     struct secrets secrets;
-    /* TLS for connections between servers. NULL without --secrets, in which
-     * case nobody is authenticated. */
+    /* TLS for connections between servers. NULL if --secrets was not given, in
+     * which case anyone may connect. */
     struct net_link_ops *tls;
     /* The result of stat() on the secrets file at the last attempt to load it,
      * even if that attempt failed. */
@@ -29,8 +29,9 @@ struct auth {
 
 struct raftd;
 
-/* Loads the secrets file, if there is one. Call this before opening any port.
- * Returns 0, or an exit code after printing the error on stderr. */
+/* Loads the servers' keys and the clients' tokens from the file given with
+ * --secrets, if any. Call this before opening any port. Returns 0, or an exit
+ * code after printing the error on stderr. */
 int auth_load(struct raftd *raftd);
 
 /* Reloads the secrets file if it has changed, checking once a second. Call this

@@ -41,8 +41,8 @@ const struct file_ops *faults_file_ops(struct raftd *raftd)
     }
     (void)pthread_mutex_init(&injector->lab.lock, NULL);
     /* Use the POSIX file operations, except for an fsync that the web UI can
-     * slow down. Point `self` at the injected faults, where sync_slowly() finds
-     * its delay. The other operations ignore `self`. */
+     * slow down. `self` is the context pointer that each operation receives.
+     * Only sync_slowly() uses it, to look up the delay. */
     injector->disk = file_ops_posix;
     injector->disk.self = &injector->lab;
     injector->disk.sync = sync_slowly;

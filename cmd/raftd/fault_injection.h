@@ -30,12 +30,13 @@ struct fault_injector {
     /* The Raft core's status when it was last examined, for detecting
      * changes. */
     struct raft_status was;
-    /* Counts the appends and commits since the web UI last fetched this
-     * server's state. Only the first few are described, to keep writes fast. */
+    /* The number of appends and commits since the web UI last fetched this
+     * server's state. Only the first few get a sentence in the UI, because
+     * formatting one for each would slow down writes. */
     unsigned events_since_poll;
-    /* The number of events, such as votes and commits, that have been described
-     * for the web UI. The array `events` keeps only the most recent
-     * descriptions. */
+    /* `events` is a ring buffer of sentences for the web UI, about votes,
+     * commits and so on. event_count is the number of sentences added,
+     * including those since overwritten. */
     size_t event_count;
     struct {
         uint64_t us; /* wall-clock time in microseconds */

@@ -18,9 +18,9 @@
  * it. glibc keeps the freed block, and serves later small allocations from it.
  * Other C libraries may not.
  *
- * The block must be smaller than 32 MiB, or glibc would return it to the
- * kernel. The first call has no effect, because glibc always returns the first
- * such block (see M_MMAP_THRESHOLD in mallopt(3)). */
+ * glibc keeps only blocks smaller than 32 MiB. It also never keeps the first
+ * large block, so the first call has no effect. See M_MMAP_THRESHOLD in
+ * mallopt(3). */
 void huge_pages_prepare(void)
 {
 #ifdef MADV_HUGEPAGE

@@ -279,10 +279,9 @@ static bool choose(struct join_client *join_client)
         memcpy(join_client->address, first.http, sizeof join_client->address);
         return atomic_load(&join_client->joins_clone) && first.cluster_id != 0;
     }
-    /* Joining takes repeated requests, so stay with a server that accepted the
-     * last one. Otherwise move on to the next address. At the end of the list,
-     * join_client_next_address() returns false once, so call it again to start
-     * over. */
+    /* Keep using a server that accepted our last request, because a join can
+     * take several requests. Otherwise try the next address. The second call
+     * wraps around when the first has reached the end of the list. */
     return join_client->accepted_count > 0 ||
            join_client_next_address(join_client) ||
            join_client_next_address(join_client);
@@ -341,11 +340,13 @@ void join_client_stop(struct join_client *join_client)
     }
 }
 
-/* ---- Starting and stopping the join thread from the event loop ----------- */
+/* ---- Deciding when to send join requests (event loop thread) ------------- */
 
-/* Returns true if this server is a voter, and the current membership change (if
- * any) does not remove it. Also requires a permanent cluster id: a server that
- * has just bootstrapped a cluster may still leave it for another. */
+/* Returns true if this server is a voter, and no membership change in progress
+ * removes it.
+ *
+ * Returns false while the cluster id is provisional. The server has then just
+ * created a cluster of its own, and may still give it up to join another. */
 static bool is_member(const struct raftd *raftd)
 {
     const struct storage_identity *identity =
@@ -405,10 +406,12 @@ static void start(struct raftd *raftd)
 }
 
 /* Returns true if this server must send join requests, instead of waiting for a
- * leader to contact it. That is the case if --join was given, or if an attempt
- * to join is in progress. It is also the case if the server has left its
- * own cluster for another (clones.h), but the new cluster's leader stays
- * silent. */
+ * leader to contact it. There are three such cases:
+ *
+ * - --join was given.
+ * - An attempt to join is already in progress.
+ * - A move to another cluster (clones.h) was interrupted, for example by a
+ *   restart, and no leader has been heard from for a while. */
 static bool has_to_ask(struct raftd *raftd)
 {
     return raftd->options->server.join[0] != '\0' ||

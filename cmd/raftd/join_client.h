@@ -2,15 +2,14 @@
  *
  * join_client.h - asks an existing cluster, over HTTP, to add this server.
  *
- * A dedicated join thread sends POST /raft/join once a second, as a user would.
- * Any member forwards the request to its leader. The leader then contacts this
+ * A background thread, the "join thread", sends POST /raft/join once a second.
+ * Any member forwards the request to its leader, which then contacts this
  * server over the Raft port. The event loop stops the thread once this server
  * is a member.
  *
- * The join thread also searches for clones of our cluster (clones.h). Clones
- * are the separate clusters that arise when several servers restore the same
- * backup. They must merge into one cluster, so this server may have to leave
- * its own and send join requests to a clone. */
+ * The same thread searches for clones (clones.h): separate clusters that were
+ * restored from the same data. Only one of them may serve, so the servers of
+ * the others ask to join it. */
 #ifndef RAFTD_JOIN_CLIENT_H
 #define RAFTD_JOIN_CLIENT_H
 
@@ -23,8 +22,8 @@
 
 enum {
     JOIN_CLIENT_RETRY_MS = 1000,
-    /* After this long without a leader, even an existing member sends join
-     * requests. */
+    /* After this long without a leader, a member asks to join again. The
+     * cluster may have removed it, or may have an outdated address for it. */
     JOIN_CLIENT_LEADERLESS_MS = 3000,
     JOIN_CLIENT_TIMEOUT_MS = 15000, /* timeout of a join request */
     /* The timeout for asking another server which cluster it belongs to. */
@@ -43,26 +42,27 @@ struct join_client {
     char raft_address[ADDRESS_BYTES];
     uint32_t retry_ms;        /* the pause between requests */
     atomic_bool keep_running; /* cleared to stop the thread */
-    /* If nonzero, the join thread searches for separate clusters that were
-     * restored from the same data as ours. The value is our cluster id. */
+    /* Our cluster id while the background thread should search for clones, and
+     * otherwise 0. Clones are other clusters restored from the same data, and
+     * only one of them may serve. */
     _Atomic uint64_t probe_cluster_id;
-    /* True if this server should abandon its own cluster and join another. This
-     * happens when both clusters were restored from the same data, and the
-     * other has priority. */
+    /* True if this server should abandon its own cluster and join another that
+     * was restored from the same data. Only one of the two may serve, and
+     * clone_outranks() has chosen the other. */
     atomic_bool joins_clone;
     /* True from pthread_create() of the join thread until pthread_join(). */
     bool started;
     /* True once this process will send no further join requests. */
     bool done;
-    /* When the current period without a leader began. While a leader is known,
-     * this is the time of the latest check. */
+    /* The last time that this server was seen to have a leader. If it has not
+     * had one yet, the time at which we first looked. */
     uint64_t leaderless_since_ns;
     pthread_t thread;
     /* Only the join thread uses the remaining fields. */
     char address[ADDRESS_BYTES]; /* the server being contacted */
-    /* The join thread's private copy of the HTTP addresses to try,
-     * comma-separated: `addresses`, and those from join_client_add_address().
-     * The copy is renewed before each pass over the list. */
+    /* The HTTP addresses to send join requests to, comma-separated. Before each
+     * pass, the list is rebuilt from the configured addresses and those passed
+     * to join_client_add_address(). */
     char list[2 * RAFT_MAX_VOTERS * ADDRESS_BYTES];
     size_t next; /* the offset of the next address in `list` */
     /* The most recently logged reasons for failed join requests. A new reason
@@ -73,8 +73,9 @@ struct join_client {
     unsigned accepted_count;
 };
 
-/* Starts the join thread. The fields before keep_running must be set. Returns
- * 0, or -1 if the thread cannot be created. */
+/* Starts the thread that sends join requests. The caller must first set the
+ * fields addresses, name, raft_address and retry_ms. Returns 0, or -1 if the
+ * thread cannot be created. */
 int join_client_start(struct join_client *join_client);
 
 /* Tells the join thread to exit, without waiting for it. Only a DNS lookup in
@@ -86,15 +87,18 @@ void join_client_stop(struct join_client *join_client);
 
 /* Sends an HTTP request to join_client->address. `method_and_path` is, for
  * example, "GET /cluster". Returns the raw response, which the caller must
- * free(), or NULL with a message in `reason`. Join thread only. */
+ * free(), or NULL with a message in `reason`.
+ *
+ * Only the thread started by join_client_start() may call this. */
 uint8_t *join_client_send(const struct join_client *join_client,
                           const char *method_and_path, const char *body,
                           uint32_t max_ms, size_t *byte_count,
                           char reason[JOIN_CLIENT_REASON_BYTES]);
 
-/* Copies the next address to try into join_client->address. Returns false at
- * the end of the list, after which the next call starts over. Join thread
- * only. */
+/* Sets join_client->address to the next server to contact. Returns false once
+ * all servers have been tried; the next call then starts over.
+ *
+ * Only the thread started by join_client_start() may call this. */
 bool join_client_next_address(struct join_client *join_client);
 
 /* Adds an HTTP address to those that the join thread tries. Called on the event
@@ -109,23 +113,27 @@ void join_client_set_auth_header(const char *line);
  * none was sent. Any thread may call this. */
 void join_client_last_error(char reason[JOIN_CLIENT_REASON_BYTES]);
 
-/* Searches for clones: separate clusters that were restored from the same data
- * as ours. Asks each known server once. clone_probe_result() returns the
- * outcome. Only the join thread may call this. */
+/* Searches for clones: other clusters that were restored from the same data
+ * as ours. Queries each address in join_client->list once. clone_probe_result()
+ * returns the outcome.
+ *
+ * Only the thread started by join_client_start() may call this. */
 void clone_probe_run(struct join_client *join_client);
 
-/* Gets the result of the latest search for clones: separate clusters that were
- * restored from the same data as ours. Stores in *first the clone with the
- * highest rank (clone_outranks()), or a cluster_id of 0 if none was found.
- * Returns the number of searches completed so far. Any thread may call this. */
+/* Returns the number of completed searches for clones: other clusters that were
+ * restored from the same data as ours. Any thread may call this.
+ *
+ * Also sets *first to the clone with the best claim to keep serving, according
+ * to the latest search. first->cluster_id is 0 if that search found none. */
 unsigned clone_probe_result(struct cluster_clone *first);
 
 struct raftd;
 
-/* Starts the join thread when it is needed, and stops it once this server has
- * joined. The thread sends join requests. It also searches for separate
- * clusters that were restored from the same data as ours. Call this in every
- * iteration of the event loop. */
+/* Starts the thread that sends join requests when it is needed, and stops it
+ * once this server has joined. Call this in every iteration of the event loop.
+ *
+ * After a restore from a backup, the thread is also started to search for other
+ * clusters restored from that backup (clones.h). */
 void join_client_poll(struct raftd *raftd);
 
 #endif

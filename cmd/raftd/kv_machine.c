@@ -42,9 +42,9 @@ static void *hold(void *self)
     if (map != NULL && raftd->server.node != NULL) {
         struct raft_status status;
 
-        /* The snapshot must end exactly at last_applied, because the log will
-         * be compacted up to that index. Otherwise a restart would skip entries
-         * or apply them twice. */
+        /* Check that the snapshot reflects exactly the entries up to
+         * last_applied, because the log will be compacted up to that index.
+         * Otherwise a restart would skip entries or apply them twice. */
         raft_node_status(raftd->server.node, &status);
         raft_assert(map->of.applied_index == status.last_applied);
     }

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MIT
  *
  * live_state.c - describes a running server's Raft state and recent activity
- * for the web UI (--lab).
+ * for the web UI that `raftd --lab` serves.
  *
- * The format is the same as the simulator's. Members are called S1, S2, ... in
- * configuration order. The web UI replaces these labels with the members'
- * names. */
+ * The output has the simulator's format, in which the cluster's first member is
+ * called S1, the second S2, and so on. The web UI shows their real names
+ * instead. */
 #include <inttypes.h>
 #include <stdlib.h>
 
@@ -17,8 +17,8 @@ enum {
     /* Members are shown as S1, S2, and so on. This number stands for any server
      * that is not a member. */
     NON_MEMBER = RAFT_MAX_SLOTS + 1,
-    /* The maximum number of appends and commits that are described in words
-     * between two updates of the web UI. */
+    /* Each update of the web UI reports at most this many new appends and
+     * commits. */
     MAX_ROUTINE_STEPS = 4,
     /* The maximum number of log entries that the web UI shows. */
     MAX_ENTRIES_SHOWN = 24
@@ -66,16 +66,15 @@ static void record_events(struct fault_injector *injector,
 
     for (raft_index i = out->truncate_from;
          i > before.entry_base && i <= before.entry_count; i++) {
-        /* narrate_step() below compares `before` with `after` to describe what
-         * changed. Both were built from the current log, so `before` lacks the
-         * entries that this step deleted. Set their terms to 0, which no real
-         * entry has, so that the comparison notices the deletion. */
+        /* The log was truncated here, but `before` was copied from the log
+         * afterwards, so it looks the same as `after`. Give its entries the
+         * impossible term 0, so that narrate_step() sees a difference and
+         * reports the deletion. */
         before.entries[i - 1 - before.entry_base].term = 0;
     }
-    /* When this server wins an election, the web UI shows how many votes it
-     * got. The real votes are not available here, but a candidate wins as soon
-     * as it has a majority. So start with all voters, and remove voters until
-     * the smallest majority is left. */
+    /* The web UI shows how many votes won an election, but we do not have the
+     * actual votes here. A candidate wins as soon as it has a majority, so make
+     * up a set of exactly that size. */
     after.votes = after.voters;
     for (int i = 1; 2 * i < __builtin_popcount(after.voters); i++) {
         after.votes &= after.votes - 1;
@@ -121,10 +120,9 @@ void live_state_record_step(struct raftd *raftd, const struct raft_input *in,
         injector->event_count = 0;
     } else if (injector->events_since_poll >= MAX_ROUTINE_STEPS &&
                in->type > RAFT_IN_MESSAGE) {
-        /* Enough appends and commits are already waiting to be shown in the web
-         * UI, so skip this input to the Raft core to save time. If the input
-         * changed anything important, this function notices the change at the
-         * next timer tick. */
+        /* The web UI already has enough appends and commits to show, so save
+         * time by not describing this step. If the step changed anything
+         * important, we notice the change at the next timer tick. */
         return;
     }
     raft_status(raft_node_core(raftd->server.node), now);
@@ -138,10 +136,10 @@ void live_state_record_step(struct raftd *raftd, const struct raft_input *in,
     const bool has_grown = was.last_index != now->last_index ||
                            was.commit_index != now->commit_index;
 
-    /* Record the event for the web UI, with two restrictions. This server must
-     * be a member, because the text refers to it by a member's label such as
-     * S1. And only a few appends and commits are recorded per update of the UI,
-     * because recording them all would slow down writes. */
+    /* Record the event for the web UI. Appends and commits are limited to a few
+     * per update, because recording them all would slow down writes. A
+     * non-member records nothing, because it has no label such as S1 in the
+     * UI. */
     if (number_of(raft_node_config(raftd->server.node), now->id) < NON_MEMBER &&
         (is_important ||
          (has_grown && injector->events_since_poll++ < MAX_ROUTINE_STEPS))) {

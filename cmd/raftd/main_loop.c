@@ -55,8 +55,8 @@ void raftd_catch_signals(void)
 {
     struct sigaction action = {.sa_handler = on_signal};
 
-    /* Under nohup, SIGHUP is ignored and the server must outlive its
-     * terminal. */
+    /* had_terminal makes the server stop when its terminal closes. Leave it
+     * false under nohup, which we recognize by SIGHUP being ignored. */
     had_terminal = !is_ignored(SIGHUP) && has_terminal();
     sigemptyset(&action.sa_mask);
     sigaction(SIGTERM, &action, NULL);
@@ -72,12 +72,10 @@ void raftd_catch_signals(void)
     signal(SIGPIPE, SIG_IGN);
 }
 
-/* Handles SIGHUP, which has two meanings. `systemctl reload` sends it to
- * request a reload of the secrets file, so the function always does that.
+/* Handles SIGHUP by reloading the secrets file, as `systemctl reload` expects.
  *
- * SIGHUP is also sent just before a terminal closes. The function therefore
- * watches the terminal for the next two seconds, and stops the server if the
- * terminal disappears. */
+ * SIGHUP can also mean that our terminal is about to close. So keep checking
+ * the terminal for two seconds, and stop the server if it disappears. */
 static void handle_sighup(struct raftd *raftd)
 {
     enum { TERMINAL_CHECK_MS = 2000 };

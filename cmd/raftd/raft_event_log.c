@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MIT
  *
- * raft_event_log.c - logs votes, appended entries and commits when --lab is
- * given. `make cluster` shows these lines to the user (see
- * cluster_narrate.awk).
+ * raft_event_log.c - logs votes, appended entries and commits, so that a
+ * student can follow what a cluster does. The flag --lab turns this on. Unlike
+ * debug logging, it leaves out heartbeats.
  *
- * The log level "debug" would be too noisy for that purpose, because it logs
- * every heartbeat. */
+ * The demo cluster (`make cluster`) shows these lines through
+ * cluster_narrate.awk. */
 #include "cmd/raftd/raftd.h"
 
 #define MIN_INTERVAL_NS (1000 * NS_PER_MS)
@@ -35,10 +35,9 @@ void raft_event_log_votes(struct raftd *raftd, const struct raft_effects *out)
     }
 }
 
-/* Writes a diagnostic line such as "committed entries first=5 last=9". The
- * range starts after the previous line's range, and ends at `index`. At most
- * one line is written per second; a later line covers any entries that were
- * held back. */
+/* Writes a diagnostic line such as "committed entries first=5 last=9", but at
+ * most once per second. Each line covers all entries since the previous line,
+ * up to `index`. */
 static void log_range(struct logged_range *logged, const char *message,
                       raft_index index)
 {
@@ -67,9 +66,9 @@ void raft_event_log_entries(struct raftd *raftd)
         log_range(&raftd->logged_appends, "appended entries",
                   status.last_index);
     } else {
-        /* Only a leader writes "appended entries" lines to the diagnostic log.
-         * Mark this follower's or candidate's entries as reported, so that it
-         * does not report them if it later becomes the leader. */
+        /* Only a leader prints "appended entries" lines. On other servers, skip
+         * past the entries received so far. If this server later becomes the
+         * leader, it then reports only the entries that it appends itself. */
         raftd->logged_appends =
             (struct logged_range){.last_index = status.last_index};
     }

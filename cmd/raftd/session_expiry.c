@@ -170,12 +170,12 @@ bool sessions_propose(struct raftd *raftd, const struct kv_operation *op,
     return is_taken;
 }
 
-/* Proposes the log entry that ends an expired session. The client can no longer
- * renew the session, because the caller has removed the session's timer.
+/* Proposes the log entry that ends an expired session. The caller has removed
+ * the session's timer, so the client can no longer renew the session.
  *
- * The session ends eventually even if this attempt fails. A failed proposal
- * restarts the timer. After a leader change, the new leader starts a timer of
- * its own. */
+ * If the proposal fails, the timer is started again, so that we retry when it
+ * runs out. If the entry is lost in a leader change, the new leader's own timer
+ * ends the session. */
 static void end_session(struct raftd *raftd, uint64_t id, uint64_t now_ns)
 {
     const struct kv_operation end = {.type = KV_SESSION_END, .session = id};
@@ -232,9 +232,9 @@ void sessions_poll(void *context, uint64_t now_ns)
         (void)remove_deadline(s, expired.pairs[i]->bytes,
                               expired.pairs[i]->key_bytes);
     }
-    /* The pointers in expired.pairs stay valid even if the timers change during
-     * end_session(). The tree of timers is copy-on-write, and `deadlines` keeps
-     * the old version alive. */
+    /* The expired timers were removed above, but their memory is still valid.
+     * The tree of timers is copy-on-write, and we hold a reference to its old
+     * version until this loop is done. */
     for (size_t i = 0; i < expired.count; i++) {
         if (leads && expired.pairs[i]->bytes[0] == 0) {
             end_session(raftd, get_u64(expired.pairs[i]->bytes + 2), now_ns);
@@ -245,9 +245,9 @@ void sessions_poll(void *context, uint64_t now_ns)
 
 /* ---- Applying entries ---------------------------------------------------- */
 
-/* Returns the first operation of the command in a log entry. Returns an
- * operation of type 0 if the entry is not a command, or is in an old format
- * that cannot involve sessions. */
+/* Returns the first operation in a log entry's command. The result is all zeros
+ * if the entry is not a command. It is also all zeros for commands in the
+ * original format, which predates client sessions. */
 static struct kv_operation first_operation(const struct raft_entry *entry,
                                            struct kv_command_reader *reader)
 {

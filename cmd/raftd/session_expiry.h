@@ -24,68 +24,68 @@
 struct raftd;
 
 struct sessions {
-    /* The term in which this server is the leader, or 0 if it is not the
-     * leader. */
+    /* This server's current term if it is the leader, and otherwise 0. A change
+     * shows that it has just been elected or deposed. A new leader must restart
+     * the session timers. */
     raft_term term;
-    /* The timers: one for each session, and one for each key that must not be
-     * locked yet. The store's tree type is reused here as a map. It maps a
-     * session or a blocked key to a deadline, which is a net_clock_ns() time
-     * kept in the pair's `flags` field. */
-    struct kv_item *deadlines;
-    /* The earliest time at which to scan for expired deadlines. */
-    uint64_t next_check_ns;
-    /* When a session ends, its keys cannot be locked for a while. If it held
-     * too many keys to track individually, every key in the store is blocked
-     * instead, until this time. */
-    uint64_t all_locks_delayed_until_ns;
-    /* Lock requests wait until the log entry with this index has been applied.
-     * The entry is the latest one that might end a session. Applying it reveals
-     * which keys the session held, and those keys must not be locked for a
-     * while.
+    /* The timers, as a map from a session to the time when it expires. The map
+     * also holds keys whose lock holder's session has ended, with the time when
+     * they may be locked again.
      *
-     * UINT64_MAX means that the entry is still being proposed and has no index
-     * yet. */
+     * The map reuses the key-value store's tree type. Each net_clock_ns() time
+     * is stored in the `flags` field of a tree entry. */
+    struct kv_item *deadlines;
+    /* The earliest time at which to look again for timers that have run out. */
+    uint64_t next_check_ns;
+    /* No key at all may be locked before this time. When a session ends,
+     * normally only its own keys are unavailable for a while. This field is
+     * used instead if it held too many keys to list. */
+    uint64_t all_locks_delayed_until_ns;
+    /* Requests to lock a key wait until this log index has been applied. The
+     * entries up to it may end a client session, whose keys must then stay
+     * unlocked for a while. We learn which keys those are only by applying the
+     * entries.
+     *
+     * UINT64_MAX means that such an entry is still being proposed and has no
+     * index yet. */
     raft_index ended_index;
-    /* True if the current batch of writes contains a lock operation that is not
-     * in the log yet. A request to end a session must then wait for the next
-     * batch. Otherwise the leader would miss that lock when it searches the log
-     * for the session's keys. */
+    /* True if the current batch of writes locks a key. The batch is not in the
+     * log yet, so a request to end a session must wait for the next batch.
+     * Ending a session searches the log for its locks, and would miss this
+     * one. */
     bool locked;
-    /* The index of the last log entry for which sessions_before_apply() blocked
-     * an ended session's keys. It keeps the function from doing so twice for
-     * one entry. */
+    /* The index of the latest entry that sessions_before_apply() has seen end a
+     * session. The function may be called repeatedly for one entry, and uses
+     * this index to act only once. */
     raft_index delayed_index;
 };
 
-/* Returns true if this server is the leader. Call this before each batch of
- * writes.
+/* Prepares for the next batch of writes, and returns true if this server is the
+ * leader. Call this before each batch.
  *
- * The function has two side effects. It resets the fields of `struct sessions`
- * that describe the current batch. On a new leader, it also restarts all
- * session timers, because a new leader does not know when clients last renewed
- * their sessions. */
+ * If the server has just become the leader, this also restarts all session
+ * timers. A new leader does not know when clients last renewed their
+ * sessions. */
 bool sessions_check_leadership(struct raftd *raftd, uint64_t now_ns);
 
 /* Returns true if the leader may propose the write now. `context` is the struct
- * raftd.
+ * raftd. Otherwise this function has dealt with the write in one of two ways:
  *
- * Returns false after rejecting the write, or after queuing it in
- * server.deferred for another try. One reason for rejection is that some
- * member's software is too old to read the write. Another is that the write
- * locks a key too soon after the previous holder's session ended. */
+ * - It rejected the write, for example because some member's software is too
+ *   old to read it.
+ * - It queued the write in server.deferred for another try. That happens when
+ *   taking a lock and ending a session would otherwise overlap. */
 bool sessions_admit_write(void *context, struct request *write_request,
                           uint64_t now_ns);
 
-/* Call these two functions before and after applying an entry to the key-value
- * store.
+/* Call sessions_before_apply() before applying an entry to the key-value store,
+ * and sessions_after_apply() afterwards. They update the timers of sessions and
+ * locks.
  *
- * If the entry ends a session, sessions_before_apply() blocks the session's
- * keys from being locked for a while. It must run first, because applying the
- * entry erases the list of those keys. It is safe to call
- * sessions_before_apply() repeatedly for one entry.
- *
- * sessions_after_apply() updates the timers of the sessions and locks that the
- * entry changed. */
+ * If the entry ends a session, the first call starts the delay during which the
+ * session's keys cannot be locked. That cannot wait, because applying the entry
+ * erases the list of those keys. Repeating the first call for one entry is
+ * harmless. */
 void sessions_before_apply(struct raftd *raftd, raft_index index,
                            const struct raft_entry *entry, uint64_t now_ns);
 void sessions_after_apply(struct raftd *raftd, raft_index index,
@@ -98,9 +98,12 @@ void sessions_after_apply(struct raftd *raftd, raft_index index,
 enum kv_result sessions_renew(struct raftd *raftd, uint64_t id,
                               uint64_t now_ns);
 
-/* Removes the timers that have run out. When a session's timer runs out, the
- * leader also proposes an entry that ends the session. Call this in every
- * iteration of the event loop. `context` is the struct raftd. */
+/* Handles the timers that have run out, for sessions and for keys that could
+ * not be locked yet. The leader proposes a log entry to end each expired
+ * session.
+ *
+ * Call this in every iteration of the event loop. `context` is the struct
+ * raftd. */
 void sessions_poll(void *context, uint64_t now_ns);
 
 /* Frees the timers. */
@@ -122,15 +125,17 @@ bool sessions_propose(struct raftd *raftd, const struct kv_operation *op,
 
 /* ---- Lock-delays (lock_delay.c) ------------------------------------------ */
 
-/* Blocks the keys of session `id`, which is ending now. No other session can
- * lock these keys until a delay has passed. Each session configures its own
- * delay. */
+/* Starts the lock-delay for session `id`, which is ending now. Until that delay
+ * has passed, no other session can lock the keys that this session had locked.
+ * Each session configures its own delay. */
 void lock_delay_begin(struct raftd *raftd, uint64_t id, uint64_t now_ns);
 
-/* After session `id` ends, the keys that it had locked must stay blocked for a
- * while, even if the leader changes. This function therefore proposes a log
- * entry that lists those keys. Call it before proposing the end of the session.
- * Returns false if the proposal fails. */
+/* Proposes a log entry that lists the keys locked by session `id`. Call this
+ * before proposing the end of that session. Returns false if the proposal
+ * fails.
+ *
+ * After the session ends, nobody may lock those keys for a while. The log entry
+ * lets a new leader enforce that too. */
 bool lock_delay_persist(struct raftd *raftd, uint64_t id);
 
 /* Returns true if the key cannot be locked yet, because the session of a
@@ -138,9 +143,9 @@ bool lock_delay_persist(struct raftd *raftd, uint64_t id);
 bool lock_delay_is_active(struct raftd *raftd, const struct kv_operation *lock,
                           uint64_t now_ns);
 
-/* Returns the network protocol version that a server needs in order to read log
- * entries in the format `command_version`. The leader uses this to detect
- * members whose software is too old. */
+/* Returns the oldest network protocol version whose servers can read commands
+ * in the format `command_version`. The leader knows only a member's protocol
+ * version, and infers from it whether the member's software is too old. */
 uint16_t sessions_min_protocol_version(uint8_t command_version);
 
 #endif

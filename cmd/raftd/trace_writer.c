@@ -3,11 +3,10 @@
  * trace_writer.c - records every input to the Raft core, in the format of
  * cmd/common/trace_format.h.
  *
- * Each trace file starts with a copy of the core's whole state, including the
- * log. Copying a long log would stall the server and its clients. A new file
- * therefore normally starts only at startup, or right after a snapshot has
- * shortened the log. When a file grows too long, this code asks the server to
- * take a snapshot. */
+ * Each trace file begins with a copy of the core's state, including the log.
+ * Copying a long log would stall the server. So when a trace file grows too
+ * long, we first ask for a snapshot to shorten the log, and then start the next
+ * file. */
 #include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
@@ -17,11 +16,11 @@
 #include "raft/storage/file_ops.h"
 
 enum {
-    /* When a trace file holds this many bytes of Raft inputs, the server is
-     * asked to take a snapshot. A new trace file starts after each snapshot. */
+    /* A trace file is too long once it holds this many bytes of Raft inputs.
+     * New files start at snapshots, so the server is then asked to take one. */
     LONG_PART_BYTES = 64 << 20,
     /* Tracing stops when one trace file holds this many bytes of Raft inputs.
-     * Normally a snapshot starts a new file long before that. */
+     * Normally the next file is started much earlier, near LONG_PART_BYTES. */
     MAX_PART_BYTES = 256 << 20,
     /* The limit on the total size of all trace files except the current one. */
     MAX_OLD_BYTES = 256 << 20,
@@ -34,7 +33,7 @@ static const struct file_ops *const ops = &file_ops_posix;
 
 void trace_close(struct trace *t)
 {
-    /* t->file or t->directory may be -1. Closing -1 fails harmlessly. */
+    /* Either file descriptor closed below may be -1, which is harmless. */
     if (t->on) {
         (void)ops->close(NULL, t->file);
         (void)ops->close(NULL, t->directory);
@@ -96,7 +95,8 @@ static void delete_old_parts(const struct trace *t, int last)
             ops->open(NULL, t->directory, trace_part_name(n, name), O_RDONLY);
 
         if (file < 0) {
-            /* This file and all older ones were already deleted. */
+            /* Trace file n is missing. Old files are the ones that get deleted,
+             * so assume that no older file is left either. */
             break;
         }
         sum += ops->size(NULL, file);
@@ -150,10 +150,11 @@ bool trace_wants_snapshot(const struct trace *t)
     return t->on && t->written - t->image_bytes > LONG_PART_BYTES;
 }
 
-/* Returns true if a new trace file should start. A file starts at startup and
- * after each snapshot. A file that is too long normally waits for the next
- * snapshot. But if no entry has been applied since the last snapshot, none can
- * be taken, so the new file starts at once. */
+/* Returns true if a new trace file should start. That happens at startup and
+ * after each snapshot.
+ *
+ * It also happens if the current file is too long and no snapshot can be taken,
+ * because no entry has been applied since the last one. */
 static bool should_start_part(const struct raftd *raftd,
                               const struct raft_input *in)
 {

@@ -16,8 +16,8 @@ struct trace {
     bool on; /* true if tracing is enabled and has not failed */
     int directory;
     int file; /* the current trace file, or -1 if none is open yet */
-    /* The size of the serialized core state at the start of the current
-     * file. */
+    /* Each trace file begins with a copy of the Raft core's state. This is the
+     * size of that copy in the current file. */
     int64_t image_bytes;
     int64_t written; /* bytes written to the current file */
     /* The records to write at the end of this iteration of the event loop. */
@@ -38,9 +38,10 @@ void trace_flush(struct trace *trace);
 void trace_close(struct trace *trace);
 
 /* Returns true if the current trace file is too long. The server should then
- * take a snapshot, after which a new trace file starts. The snapshot comes
- * first because it shortens the Raft log, and each trace file begins with a
- * copy of that log. */
+ * take a snapshot, after which a new trace file starts.
+ *
+ * Each trace file begins with a copy of the Raft log. The snapshot shortens the
+ * log, so that making the copy does not stall the server. */
 bool trace_wants_snapshot(const struct trace *trace);
 
 #endif

@@ -1,10 +1,15 @@
 # alike.awk - detects copied submissions. It compares each student's functions with the
 # published solution and with the other submissions. Variable names, comments and
 # whitespace are ignored.
+#
+# Submissions are numbered from 1 to `count`. For example, submission 3 is in
+# <work>/3/files. `lab` is the folder with the unedited lab.
+#
+# Each line of output is one match. "3 5" means that submissions 3 and 5 are alike, and
+# "3 solution" means that submission 3 is like the solution.
+#
+# Usage:
 #   awk -v lab=FOLDER -v work=FOLDER -v count=N -f alike.awk lab.txt
-# `lab` is the unedited lab, and `count` is the number of submissions. Submissions are
-# numbered from 1, and the files of submission 3 are in <work>/3/files. The script prints
-# "3 solution" if submission 3 equals the solution, or "3 5" if it equals submission 5.
 
 # Splits each function that the student had to write into tokens, and stores them in
 # body[name]. Names of variables are replaced by numbers, in order of first use, so that

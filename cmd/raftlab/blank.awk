@@ -1,18 +1,19 @@
-# blank.awk - prints a source file as a student receives it. Reads raft/rules.h, then the
-# source file:
-#   awk -v functions='raft_on_request_vote() ...' -v rules=FILE -f rules.awk ...
+# blank.awk - prints a source file as a student receives it, with the bodies of some
+# functions removed. It needs the helpers in rules.awk. Usage:
+#   awk -v functions='raft_on_request_vote() ...' -v rules=FILE \
+#       -f rules.awk -f blank.awk raft/rules.h SOURCE
 #
 # These variables control the output:
-#   functions   the functions that the student writes. Each body is replaced by a stub
-#               with a comment on the rules to implement.
-#   given       the functions that the lab provides precompiled. Their bodies are
-#               removed, which leaves only declarations.
-#   rules       an output file. The names of the rules that the student must implement,
-#               such as RV_2, are appended to it.
+# - `functions` lists the functions that the student writes. Each body is replaced by a
+#   stub, with a comment on the rules to implement.
+# - `given` lists the functions that the lab provides precompiled. Only their
+#   declarations remain.
+# - `rules` names an output file. The tags of the rules that the student must implement,
+#   such as RV_2, are appended to it.
 #
-# Setting the variable `compiled` selects a second mode, which prints the source code for
-# the lab's precompiled object files. The functions listed in `compiled` keep their
-# bodies. They become weak symbols, so that a student's definition overrides them.
+# The script also prints the source for the lab's precompiled functions. For that, list
+# them in the variable `compiled`. Their bodies are kept, and they become weak symbols,
+# so that a student's own definition overrides them.
 
 function is_in(list, name) { return index(" " list " ", " " name "() ") > 0 }
 

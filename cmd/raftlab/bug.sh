@@ -1,10 +1,12 @@
 #!/bin/sh
 # bug.sh - the bug hunt. It copies this tree to $B/bug and plants one bug from
-# tests/mutants/ in the copy, for a student to find.
-#   bug.sh build N [SECTION]   plant bug N; if N is empty, the next bug not yet fixed
-#   bug.sh check               check that the bug is fixed and that nothing else broke
-#   bug.sh hint | answer       print a hint, or the solution
-# $B is the build directory, and $MAKE is the make program.
+# tests/mutants/ in the copy, for a student to find. $B is the build directory, and
+# $MAKE is the make program.
+#
+# Commands:
+# - `build N [SECTION]` plants bug N. If N is empty, it plants the next unfixed bug.
+# - `check` tests that the bug is fixed and that nothing else broke.
+# - `hint` prints a hint, and `answer` prints the solution.
 set -eu
 
 : "${B:=build}"
@@ -18,20 +20,20 @@ remembered=$bug/.number # the current bug's number; any newer file was edited by
 fixed=$B/bugs-fixed     # the numbers of the bugs that the student has fixed
 said=$bug/build/said
 
-# Prints the paper sections that the given bugs (files in tests/mutants/) concern. The
-# names are shortened: "5.4.2, Figure 8" becomes "5.4", and "Figure 2 (followers)"
-# becomes "Figure 2".
+# Prints the paper sections for the given bugs. Each argument is a bug's file in
+# tests/mutants/. Section names are shortened: "5.4.2, Figure 8" becomes "5.4", and
+# "Figure 2 (followers)" becomes "Figure 2".
 sections_of() { # mutant...
     sed -n 's/^place: //p' "$@" | sed 's/[ ;,(]*(.*//; s/[,;].*//
         s/^\([0-9]\(\.[0-9]\)\{0,1\}\).*/\1/' | LC_ALL=C sort -u |
         paste -s -d , - | sed 's/,/, /g'
 }
 
-# Prints the number of the first bug that the student has not fixed yet. Bugs are
-# ordered by the paper section in the "place:" line of their .mut file.
+# Prints the number of the first bug that the student has not fixed yet, in the order of
+# the paper. Each bug's file in tests/mutants/ names its section in a "place:" line.
 #
-# Some of those lines start with "Figure 2" instead of a section. These bugs are all in
-# storage or restart code, so they are sorted as section 5.5 (crashes).
+# A bug whose place is "Figure 2" has no section number. All such bugs are in storage or
+# restart code, so they are sorted as section 5.5 (crashes).
 next_in() { # section (empty for any section)
     mkdir -p "$B"
     touch "$fixed"
@@ -49,8 +51,8 @@ next_in() { # section (empty for any section)
         }' "$fixed" tests/mutants/m*.mut | LC_ALL=C sort | sed 's/.* //; q'
 }
 
-# Moves the files that the student edited to $B/bug-edits, so that a new bug does not
-# overwrite them.
+# Moves the files that the student edited to bug-edits/ in the build directory. Planting
+# the next bug copies the source tree afresh, which would overwrite them.
 save_edits() {
     [ -f "$remembered" ] || return 0
     kept=$B/bug-edits/$(cat "$remembered")-$(date +%m%d-%H%M%S)
@@ -80,7 +82,8 @@ END
     chmod +x "$bug/raftsim"
 }
 
-# Prints the source file that contains the named tests of a test program.
+# Prints the source file in which to find some tests. $1 is the test program, and $2 is
+# a list of test names.
 where() { # program names
     if [ "$1" = test_core_scripts ]; then
         grep -lx "== ${2%% *}" tests/core/*.txt
@@ -162,7 +165,8 @@ check() { # mutant
             "$bug/raftsim $story"
     done
 
-    # The tests that catch this bug, one per line: "core/test_core_scripts sec542_cm1_...".
+    # The tests that catch this bug. Each line holds a test program's path under
+    # build/tests, a space, and the name of a test in that program.
     tests=$(field "$1" killed-by | while read -r program names; do
         for name in $names; do
             echo tests/unit/*/"$program.c" "$name"

@@ -4,6 +4,8 @@
  * replicated server for Redis clients, with one thread and a poll() loop. It
  * supports GET, SET, DEL, INCR, PING and INFO.
  *
+ * To build it, start three servers and try them out, run:
+ *
  *     cc -o server *.c $(pkg-config --cflags --libs raftreplica)
  *     servers=127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003
  *     ./server 6381 data1 127.0.0.1:7001 $servers &
@@ -16,13 +18,12 @@
  *
  * A client may pipeline its commands. Each command passes through three steps:
  *
- *     begin_requests()   parses the command, and begins a write or a read
- *     collect_events()   records the result, in whatever order results arrive
- *     queue_replies()    writes the replies, in the order of the commands
+ * 1. begin_requests() parses the command, and begins a write or a read.
+ * 2. collect_events() records the result, in whatever order results arrive.
+ * 3. queue_replies() writes the replies, in the order of the commands.
  *
  * Every buffer has a fixed size. When a client does not read its replies, its
- * buffers fill up, and the server stops reading from that client.
- */
+ * buffers fill up, and the server stops reading from that client. */
 #include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -42,7 +43,7 @@
 
 enum {
     MAX_CLIENTS = 128,
-    MAX_PIPELINE = 128,      /* requests in progress for one client */
+    MAX_PIPELINE = 128,      /* max requests in progress per client */
     BUFFER_BYTES = 64 << 10, /* more than the longest valid command */
     MAX_REPLY_BYTES = MAX_WORD_BYTES + 16
 };
@@ -157,13 +158,12 @@ static enum request_type type_of(const struct command *command)
     return command_is(command, "GET", 1) ? REQUEST_READ : REQUEST_LOCAL;
 }
 
-/* Returns true if the client's next command, of the given type, may start now.
- * It may start only if all of the client's commands in progress have the same
- * type.
+/* Returns true if the client's next command may start now. Its commands in
+ * progress must all be of the same type: all reads, all writes, or all local.
  *
- * This keeps a pipelined read from overtaking an earlier write, or seeing a
- * later one. The Raft library does not guarantee that itself. It does keep
- * concurrent writes in order, except that a leader change can reorder them. */
+ * The Raft library does not order concurrent reads and writes. Without this
+ * rule, a pipelined read could miss an earlier write, or see a later one.
+ * Concurrent writes do stay in order, unless the leader changes. */
 static bool can_begin(struct client *client, enum request_type type)
 {
     return client->request_count == 0 || request_at(client, 0)->type == type;

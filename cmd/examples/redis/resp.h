@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MIT
  *
- * resp.h - parses commands in the Redis protocol (RESP). A client sends each
- * command as an array of strings with their lengths, so "GET color" is
+ * resp.h - parses commands in the Redis protocol (RESP).
  *
- *     *2\r\n$3\r\nGET\r\n$5\r\ncolor\r\n
- */
+ * A command starts with '*' and its number of words. Each word is preceded by
+ * '$' and its length. For example, "GET color" is sent as
+ * "*2\r\n$3\r\nGET\r\n$5\r\ncolor\r\n". */
 #ifndef EXAMPLE_RESP_H
 #define EXAMPLE_RESP_H
 

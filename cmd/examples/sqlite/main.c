@@ -3,30 +3,32 @@
  * main.c - an example for raft/replica/replica.h: a replicated SQLite database.
  *
  * It shows how to replicate an existing library that was not written to be
- * deterministic. This example needs SQLite 3.36 or newer. Nothing else in the
- * project uses SQLite.
+ * deterministic. To build it (with SQLite 3.36 or newer) and start a server,
+ * run:
  *
  *     cc -o sql main.c $(pkg-config --cflags --libs raftreplica sqlite3)
  *     ./sql data1 127.0.0.1:7001 127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003
  *
- * Run the same command in two more terminals, with data2 and port 7002, and
- * with data3 and port 7003. Then type SQL into any of the three:
+ * Start two more servers in other terminals, with data2 and port 7002, and with
+ * data3 and port 7003. Then type SQL into any of the three:
  *
  *     CREATE TABLE notes(text, added DEFAULT CURRENT_TIMESTAMP)
  *     INSERT INTO notes(text) VALUES ('first'), (random())
  *     SELECT * FROM notes
  *
- * A line that starts with SELECT is a linearizable read. Any other line is one
+ * A line that starts with SELECT is a linearizable read. Any other line is a
  * write, which every server executes as one transaction. The database is in
  * memory: the Raft log and the snapshots make it durable.
  *
- * The same SQL must have the same effect on every server, even on a server that
- * replays it a day later. The sections below therefore replace SQLite's clock
- * and random seed, and forbid whatever depends on state that is not in a
- * snapshot. All servers must also run the same build of SQLite, because another
- * query planner may visit rows in another order. These rules catch mistakes;
- * they do not make it safe to run SQL from untrusted users.
- */
+ * The same SQL must have the same effect on every server, even when it is
+ * replayed a day later. That takes three precautions:
+ *
+ * - This program replaces SQLite's clock and random seed.
+ * - It forbids features that a snapshot would lose, such as temporary tables.
+ * - All servers must run the same build of SQLite, because another query
+ *   planner may visit rows in another order.
+ *
+ * These precautions do not make it safe to run SQL from untrusted users. */
 #include <sqlite3.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -85,9 +87,9 @@ static int get_time(sqlite3_vfs *vfs, sqlite3_int64 *julian_ms)
     return SQLITE_OK;
 }
 
-/* Gives SQLite its random seed. During a write, the seed is the entry's index
- * and timestamp. It is therefore predictable, and SQL's random() must not be
- * used for secrets. */
+/* Gives SQLite its random seed. A write must get the same random numbers on
+ * every server, so its seed is the index and timestamp of its log entry. SQL's
+ * random() is therefore predictable, and must not be used for secrets. */
 static int get_seed(sqlite3_vfs *vfs, int size, char *seed)
 {
     (void)vfs;
@@ -119,7 +121,8 @@ static void make_sqlite_deterministic(void)
     vfs.xRandomness = get_seed;
     require(sqlite3_vfs_register(&vfs, true) == SQLITE_OK);
 
-    /* The 'localtime' modifier must not depend on the server's time zone. */
+    /* SQLite's date functions can convert to local time. Use UTC, so that they
+     * give the same result on every server. */
     require(setenv("TZ", "UTC0", true) == 0);
     tzset();
 }
@@ -280,8 +283,8 @@ static void apply(void *state, const struct replica_write *write, char *answer)
     sqlite3 *connection = database->connection;
 
     current_write = write;
-    /* Make SQLite discard its random state. It then calls get_seed(), which
-     * derives a new seed from this write. */
+    /* Reseed SQLite's random numbers from the log entry being applied (see
+     * get_seed()), so that random() gives the same results on every server. */
     sqlite3_randomness(0, NULL);
     /* Reset last_insert_rowid(). A snapshot does not include it, so it could
      * differ between servers. */

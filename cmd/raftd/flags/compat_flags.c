@@ -3,17 +3,15 @@
  * compat_flags.c - decides which value applies when several flags or
  * environment variables set the same thing.
  *
- * raftd can replace two other Raft programs, raft-kv and raft-example (the
- * "demo programs"), so it accepts their settings as well as its own. If any
- * raft-kv setting is in use, raftd also uses raft-kv's defaults.
+ * raftd also accepts the settings of two other Raft programs, raft-kv and
+ * raft-example (the "demo programs"). Using any raft-kv setting selects
+ * raft-kv's defaults too.
  *
- * Flags override RAFTD_ variables, which override the demo programs' variables.
- * Two different values at the same level are an error.
+ * The order of precedence is flags, then RAFTD_ variables, then the demo
+ * programs' variables. Conflicting values with equal precedence are an error.
  *
  * An overridden value is not validated, because it may be meant for another
- * program. For example, Kubernetes sets RAFT_PORT=tcp://10.0.0.1:80 for a
- * service named "raft". That is not a valid port, but it causes no error if a
- * flag overrides it. */
+ * program. For example, Kubernetes may set RAFT_PORT to a URL. */
 #include <stdio.h>
 #include <string.h>
 
@@ -28,12 +26,12 @@ static const char *const names[DEMO_VARIABLES] = {
 /* ---- Dropping overridden values ------------------------------------------ */
 
 /* A new server can bootstrap a cluster, join one, or start with a list of
- * peers. This function makes the flags for that choice override environment
- * variables.
+ * peers. If a flag makes that choice, this function discards the environment
+ * variables that contradict it:
  *
- * --join and --bootstrap discard RAFTD_PEERS. --peers discards the variables
- * for joining and bootstrapping. --restore and --force-new-cluster discard both
- * kinds. */
+ * - --join and --bootstrap discard RAFTD_PEERS.
+ * - --peers discards the variables that ask to join or bootstrap.
+ * - --restore and --force-new-cluster discard all of these variables. */
 static void drop_overridden_start_modes(struct raw_flags *s, bool is_recovery)
 {
     const bool joins =
@@ -46,8 +44,8 @@ static void drop_overridden_start_modes(struct raw_flags *s, bool is_recovery)
         s->peers = NULL;
     }
     if (s->peers_source != OPTION_ARGUMENT && !is_recovery) {
-        /* None of --peers, --restore and --force-new-cluster was given, so the
-         * variables for joining and bootstrapping stay in effect. */
+        /* No flag contradicts environment variables such as JOIN and BOOTSTRAP,
+         * so keep them. */
         return;
     }
     if (s->join_source == OPTION_ENVIRONMENT) {
@@ -123,9 +121,8 @@ static int check_contradictions(const struct raw_flags *s)
                            s->raddr_source == OPTION_ARGUMENT &&
                            !endpoint_equal(s->bind, s->raddr.value);
     struct endpoint bind = {.port = 0};
-    /* The Raft address may be given twice: as HOST:PORT in the variable BIND,
-     * and as RAFT_IP and RAFT_PORT. Split BIND, so that its parts can be
-     * checked for a conflict with those two variables. */
+    /* The variable BIND holds the Raft address as HOST:PORT. Split it, to check
+     * that it agrees with the variables RAFT_IP and RAFT_PORT. */
     const bool has_bind = v[BIND] != NULL && endpoint_parse(v[BIND], &bind);
     char port[12];
 
@@ -154,7 +151,7 @@ static int check_contradictions(const struct raw_flags *s)
     return 0;
 }
 
-/* ---- Choosing the effective values --------------------------------------- */
+/* ---- Choosing the flag or variable that decides each setting ------------- */
 
 static bool any(const struct raw_flags *s, enum demo_variable from,
                 enum demo_variable end)
@@ -247,16 +244,16 @@ static void resolve_start_mode(struct raw_flags *s,
     const bool ours = s->bootstrap_source != OPTION_DEFAULT;
     const bool is_explicit = ours || s->variables[BOOTSTRAP] != NULL;
     const bool bootstraps = ours ? s->bootstrap : s->variable_bootstrap;
-    /* Decides whether a new server bootstraps a cluster by default. It does if
-     * the user has named a data directory, or has set one of raft-example's
-     * variables RAFT_IP, RAFT_PORT, RAFT_NODE_ID and RAFT_VOL_DIR. */
+    /* Whether a new server bootstraps a cluster when it is told neither to do
+     * so nor to join one. For compatibility, it does if the user gave a data
+     * directory, RAFT_IP, RAFT_PORT, RAFT_NODE_ID or RAFT_VOL_DIR. */
     const bool is_named = s->directory.value != NULL || any(s, RAFT_IP, BIND);
 
     s->join.from = "-join";
     set_if_unset(&s->join, s->variables[JOIN], "JOIN");
     if (s->join.value != NULL && *s->join.value == '\0') {
-        /* An empty join address means "do not join", as it does in the programs
-         * that raftd can replace. */
+        /* An empty join address means "do not join", for compatibility with
+         * other Raft programs. */
         s->join.value = NULL;
     }
     options->bootstrap_requested = is_explicit && bootstraps;
@@ -302,9 +299,9 @@ int flags_resolve(struct raw_flags *s, struct raftd_options *options)
         s->raft_advertise != NULL || v[BIND] != NULL || v[RAFT_IP] != NULL ||
         v[RAFT_PORT] != NULL;
     resolve_addresses(s, options->print_state_line);
-    /* Call this before --datadir is copied into s->directory below. A value in
-     * s->directory makes a new server bootstrap a cluster, and --datadir must
-     * not have that effect. */
+    /* The order matters. This call treats a value in s->directory as a reason
+     * to bootstrap a cluster. --datadir must not have that effect, so it is
+     * copied there only afterwards. */
     resolve_start_mode(s, options);
     s->id.from = "-id";
     set_if_unset(&s->id, v[RAFT_NODE_ID], "RAFT_NODE_ID");

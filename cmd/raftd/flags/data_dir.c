@@ -27,8 +27,7 @@ bool settings_has_data(const struct raftd_options *options)
 
 /* Quotes a path in bash's $'...' syntax, for a command that is suggested to the
  * user. If `strip_controls` is true, control characters are dropped instead of
- * escaped. An empty result would not be a usable path, so it is replaced by
- * "data". */
+ * escaped. If that leaves nothing, the name "data" is suggested instead. */
 static void quote(const char *path, bool strip_controls, char to[QUOTED_BYTES])
 {
     char *at = to + sprintf(to, "$'");
@@ -45,11 +44,10 @@ static void quote(const char *path, bool strip_controls, char to[QUOTED_BYTES])
 }
 
 /* Rejects a data directory name with suspicious characters, such as a carriage
- * return from a Windows script.
+ * return from a Windows script. Two exceptions keep existing servers working:
  *
- * Existing servers must keep working, so the name is accepted if the directory
- * already exists. If the name has a control character, the directory must also
- * hold a server's data. */
+ * - Control characters are accepted if the directory holds a server's data.
+ * - Other suspicious characters are accepted if the directory exists. */
 static int check_name(const struct setting *directory)
 {
     const char *name = directory->value;

@@ -15,7 +15,7 @@
 
 static struct {
     struct raw_flags raw_flags;   /* values that still need to be validated */
-    struct raftd_options options; /* values already in their final form */
+    struct raftd_options options; /* values that are used as parsed */
 } given;
 
 static const char who[] = "Name, addresses and data directory";
@@ -382,10 +382,9 @@ static const char *name_called_by(int argc, char **argv)
     return *name != '\0' ? name : raftd.name;
 }
 
-/* The environment variables in which surrounding quotes cause only a warning,
- * provided that the data directory already holds data. An existing server may
- * be using the quotes as part of its name or a path. In all other cases, raftd
- * refuses to start if a variable's value is enclosed in quotes. */
+/* raftd normally refuses to start if an environment variable's value is
+ * enclosed in quotes. For the variables listed here, a server that already has
+ * data only warns. The quotes may have become part of its name or of a path. */
 static const char *const valid_with_quotes[] = {"RAFTD_ID", "RAFT_NODE_ID",
                                                 "RAFTD_TRACE", NULL};
 

@@ -17,8 +17,9 @@ struct setting {
     const char *value, *from;
 };
 
-/* The environment variables of two other Raft programs that raftd can replace.
- * SERVER_IP to RAFT_VOL_DIR belong to raft-example, and the rest to raft-kv.
+/* Environment variables that raftd accepts so that it can stand in for two
+ * other Raft programs. The first six come from the program raft-example. Those
+ * from BIND onward come from the program raft-kv.
  *
  * Do not reorder the constants, because compat_flags.c loops over ranges of
  * them. */
@@ -39,16 +40,17 @@ enum demo_variable {
 
 /* The values from the command line and the environment, before validation. */
 struct raw_flags {
-    /* The values of raftd's own options. flags_resolve() fills in the missing
-     * ones from equivalent flags and environment variables. */
+    /* The main settings. Some can also be given under another name, such as
+     * --datadir for `directory`. flags_resolve() copies those values here. */
     struct setting id, haddr, raddr, directory, join;
     const char *peers, *raft_advertise, *http_advertise, *election_timeout;
     bool bootstrap, new_secrets;
     enum option_source haddr_source, raddr_source, peers_source, join_source,
         bootstrap_source;
 
-    /* The flags and environment variables that raftd accepts for compatibility
-     * with other programs. Each is NULL if unset or overridden. */
+    /* Alternative flags and environment variables, which let raftd stand in for
+     * other Raft programs. Each is NULL if it is unset, or if a setting with
+     * higher precedence overrides it. */
     const char *bind, *datadir; /* --bind and --datadir */
     const char *variables[DEMO_VARIABLES];
     /* The environment variable BOOTSTRAP, parsed as true or false. */

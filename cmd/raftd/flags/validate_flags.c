@@ -62,9 +62,9 @@ int flags_fail_bad_address(const char *from, const char *text)
 /* The inputs and outputs for validating one listener, either HTTP or Raft. */
 struct side {
     struct setting where;
-    /* The flag that sets this server's advertised address: its name, and its
-     * value (NULL if not given). Clients or peers connect to the advertised
-     * address. */
+    /* The advertised address is the one that clients or peers are told to
+     * connect to. advertise_flag names the flag that sets it, and
+     * advertise_text is the flag's value, or NULL. */
     const char *advertise_flag, *advertise_text;
     char *listen, *advertise; /* outputs */
     /* An output: set to true if the address has a host name that resolves to a
@@ -118,8 +118,9 @@ static int check_side(const struct side *side)
     return 0;
 }
 
-/* Validates the HTTP listen address, which may be a list of two. Clients and
- * other servers are told only the first. */
+/* Validates the addresses on which the server listens for HTTP. The user may
+ * give one, or two separated by a comma. Only the first is advertised to
+ * clients and other servers. */
 static int check_http(const struct raw_flags *s, struct raftd_options *options)
 {
     const char *comma = strchr(s->haddr.value, ',');

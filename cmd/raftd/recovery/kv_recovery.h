@@ -7,8 +7,9 @@
 
 #include "net/replica/recovery/recovery.h"
 
-/* Sets up *machine with an empty store. Returns false, after printing an error,
- * if memory runs out. */
+/* Sets up *machine as the state machine into which a recovery loads its data:
+ * an empty key-value store. Returns false, after printing an error, if memory
+ * runs out. */
 bool kv_recovery_open(struct recovery_machine *machine);
 /* Frees the store. */
 void kv_recovery_close(struct recovery_machine *machine);
