@@ -47,12 +47,12 @@ struct trace_record {
     /* A checksum of the Raft core's state after it handled this record's input.
      * A replay uses it to detect that it differs from the recorded run. */
     uint32_t state;
-    /* The input that the Raft core was given. If it is a message, do not use
-     * its `to` field, which the trace format reuses for other data. */
+    /* The input that the Raft core was given. Do not use in.message.to: traces
+     * store a sequence number there, instead of the receiver's id. */
     struct raft_input in;
-    /* In the first record of a trace file, image->bytes holds the serialized
-     * state of the Raft core. The raft_entry is only a container for those
-     * bytes. NULL in all other records. */
+    /* The first record of a trace file holds a serialized copy of the Raft
+     * core's state, in image->bytes. Despite its type, `image` is not a log
+     * entry. NULL in all other records. */
     const struct raft_entry *image;
     /* Holds the requested membership change, if the input is one. in.change
      * then points here. */
