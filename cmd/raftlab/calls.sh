@@ -1,9 +1,12 @@
 #!/bin/sh
-# calls.sh - checks that a lab's files call and include only what is allowed: this tree's
-# functions, and a few C library functions for memory, strings and printing. With other
-# functions, a submission could fake the tests' results.
-#   calls.sh FILE.c...      the files must already be compiled into $B
-# Prints each violation, and fails if there is any.
+# calls.sh - checks that a student's code calls and includes only what is allowed. That
+# is this project's functions, and a few C library functions for memory, strings and
+# printing. With other functions, a submission could fake the tests' results.
+#
+# Usage: calls.sh FILE.c...
+#
+# The files must already be compiled, in the build directory $B. The script prints each
+# violation, and fails if there is any.
 set -eu
 export LC_ALL=C
 
@@ -50,7 +53,9 @@ for file in "$@"; do
             $CC -w -x c - -o "$B/linked" $CMOCKA_LIBS 2>/dev/null ||
             complain "$file defines $name, which is also a library function: rename yours"
     done
-    # shellcheck disable=SC2013 # the dependency file is read word by word
+    # Check the source file and every header that it includes. The compiler has listed
+    # them in a .d file.
+    # shellcheck disable=SC2013 # the list is read word by word
     for other in $(sed 's/^.*://; s/\\$//' "${object%.o}.d"); do
         case $other in
         /* | *../*) complain "$file includes $other, which is not in this folder" ;;

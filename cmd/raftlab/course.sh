@@ -1,10 +1,11 @@
 #!/bin/sh
 # course.sh - prints an HTML page for the instructor.
 #
-# The page has a section for each week in docs/teaching.md. A section holds the
-# lecture's scenarios, exam questions, and the solutions of the exercises. Save the
-# output next to page.html (the browser simulator), because it links to that file. The
-# variable B names the build directory.
+# The output has a section for each week of the course in docs/teaching.md. A section
+# holds the lecture's scenarios, exam questions, and the solutions of the exercises.
+#
+# The scenarios are links to the browser simulator, page.html, so save the output in the
+# same folder as page.html. The variable B names the build directory.
 set -eu
 export LC_ALL=C
 
@@ -57,7 +58,8 @@ weeks | while IFS='|' read -r _ week sections _ play lab bugs _; do
         stories="$stories $(scenarios_of "$(mutant_named "$bug")")"
     done
     echo "<h2>Week $week</h2><p>Sections $(echo "$sections" | escape)</p><h3>Lecture</h3><ul>"
-    # shellcheck disable=SC2086 # $stories must be split into scenario names
+    # Remove duplicates from $stories, the names of this week's scenarios.
+    # shellcheck disable=SC2086 # the list must be split into words
     stories=$(printf '%s\n' $stories | awk '!seen[$0]++')
     for story in $stories; do
         echo "<li><a href=\"page.html?lecture#$story\">$(sed -n 's/^title *//p' \
@@ -68,8 +70,8 @@ weeks | while IFS='|' read -r _ week sections _ play lab bugs _; do
         "$B/raftsim" "tests/scenarios/$story.raft" >"$B/course.txt"
         escape <"$B/course.txt" | awk -f cmd/raftlab/exam.awk
     done
-    # Print the lab's solution in this week's section, unless a later week has the same
-    # lab.
+    # A lab can last several weeks of the course. Print its solution only once, under
+    # its last week.
     [ -z "$lab" ] || weeks | cut -d '|' -f 2,6 | sed "1,/^ $week/d" | grep -q "| $lab" || {
         echo "<h3>Solutions</h3><details><summary>Lab $lab</summary><pre>"
         solution "$lab"

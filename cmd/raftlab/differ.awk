@@ -1,9 +1,12 @@
-# differ.awk - compares two transcripts of a scenario, from the student's Raft and from
-# the reference implementation. Prints the first event at which they differ, and the last
-# events of the student's run.
+# differ.awk - compares two transcripts of a scenario: one from the student's Raft, and
+# one from the reference implementation. Prints the first event at which they differ,
+# and the last events of the student's run.
+#
+# Usage:
 #   awk -v stops=ERROR -f rules.awk -f differ.awk raft/rules.h STUDENT REFERENCE
-# STUDENT and REFERENCE are the transcript files. ERROR is the message with which the
-# student's run aborted, or empty if it did not abort.
+#
+# The arguments STUDENT and REFERENCE are the transcript files. ERROR is the message
+# with which the student's run aborted, or empty if it did not abort.
 
 # Records the number and name of a scenario's event, from a line such as "4 crash S2" in
 # the simulator's output.

@@ -6,9 +6,9 @@ function add(text, more) { return text (text == "" ? "" : " ") more }
 
 # Prints the current exam question, if there is one, and its answer.
 #
-# state[] holds each server's state at the time of the question, and is printed with it.
-# later[] holds the newer states seen since then. They are copied to state[] for the
-# next question.
+# An exam question shows the servers as they were when it was asked, from state[].
+# Changes after that point wait in later[], so that they do not give away the answer.
+# Once the question is printed, they move to state[].
 function end_question(    i)
 {
     if (question != "" && answer != "") {

@@ -1,8 +1,13 @@
 #!/bin/sh
-# fits.sh - checks that a lab's precompiled functions can be used here: they must exist
-# for this platform, and the headers must be unchanged. Otherwise it prints why and fails.
-#   fits.sh          run the check in a lab's folder, before compiling anything
-#   fits.sh kind     print the platform that $CC compiles for, such as x86_64-linux
+# fits.sh - checks that a lab can be built on this machine.
+#
+# A student writes only some of Raft's functions, and gets the rest as object files.
+# Those must exist for this platform, and the headers must be unchanged. Otherwise the
+# script prints the reason and fails.
+#
+# Run `fits.sh` in the lab's folder, before compiling anything.
+#
+# `fits.sh kind` only prints the platform that $CC compiles for, such as x86_64-linux.
 set -eu
 
 : "${B:=build}" "${CC:=cc}"

@@ -1,18 +1,22 @@
 # grade.awk - computes a lab's points, and prints them as a table or as JSON.
 #
-# It reads raft/rules.h, lab.txt, docs/labs.md, and then one tab-separated line per test:
-# rule, test name, verdict, program, failure message. A rule earns one point if its tests
-# pass. Seven more points are for safety, liveness, the scenarios and rule() annotations.
+# The script reads raft/rules.h, lab.txt and docs/labs.md, and then the test results.
+# Each result is a tab-separated line: rule, test name, verdict, program, failure
+# message.
 #
-# Variables:
-#   stories     a file that lists the failed scenarios
-#   found       a file that lists other violations, such as those in randomized runs
-#   marks       a file that lists the missing rule() annotations
-#   story       the scenario file that best shows a failure
-#   breaks      the message that describes that failure
-#   unsafe      a pattern that matches the messages of safety violations
-#   unwritten   the lab's functions that are still stubs
-#   json        if set, print one JSON object instead of the table
+# Each rule of the Raft paper earns one point if its tests pass. Seven more points are
+# for safety, liveness, passing the simulator's scenarios, and labeling each rule in the
+# code with a rule() call.
+#
+# Variables that the caller sets:
+# - stories: a file that lists the failed scenarios.
+# - found: a file that lists other violations, such as those in randomized runs.
+# - marks: a file that lists the missing rule() calls.
+# - story: the scenario file that best shows a failure.
+# - breaks: the message that describes that failure.
+# - unsafe: a pattern that matches the messages of safety violations.
+# - unwritten: the lab's functions that are still stubs.
+# - json: if set, print one JSON object instead of the table.
 
 function text(s)
 {
@@ -41,10 +45,10 @@ function add_row(tag, worth, sentence)
     passed[tag] = !(tag in failed)
 }
 
-# Records a failure message from the simulator, by marking rows of the grade table as
-# failed. The row "stories" (the scenarios) is always marked. The row "safety" is also
-# marked for a safety violation. The row "progress" is also marked if a server aborted
-# or the cluster stalled.
+# Decides which points a failure message from the simulator costs the student. Every
+# failure costs the point for passing all scenarios ("stories"). A safety violation also
+# costs the safety points. An abort or a stalled cluster also costs the liveness points
+# ("progress").
 function judge(what,    row_name)
 {
     if (what ~ unsafe) {
@@ -81,8 +85,9 @@ FILENAME == "lab.txt" {
     next
 }
 
-# A line such as "- points of the follower: AE_1 AE_2" in docs/labs.md defines a group of
-# rules. Grouped rules come first in the table, and each group gets a subtotal.
+# Read the groups of Raft rules that get a subtotal in the student's grade report. For
+# example, the line "- points of the follower: AE_1 AE_2" puts the rules AE_1 and AE_2
+# in the group "the follower". The report lists grouped rules first.
 FILENAME == "docs/labs.md" {
     if (/^## /) {
         is_ours = $0 ~ "^## Lab " lab ":"
@@ -95,8 +100,8 @@ FILENAME == "docs/labs.md" {
     next
 }
 
-# The first field is "-" for a test that belongs to no particular rule of the paper.
-# Such a test gets its own row in the grade table.
+# Each test result starts with the Raft rule that the test checks, or "-" if there is
+# none. A test without a rule gets its own row in the grade table.
 $1 == "-" {
     $1 = $2
     place[$1] = "-"
@@ -125,11 +130,12 @@ function note_failure()
     }
 }
 
-# Adds a row for one rule of the paper to the grade table. The rule earns a point if
-# none of its tests counts as failed.
+# Adds a row for one rule of the paper to the grade table. The rule earns a point if all
+# its tests pass, with one exception.
 #
-# A "blocked" test is one that failed during its setup, which suggests a bug in another
-# function. Blocked tests count as failed only if at most half of the rule's tests pass.
+# A test is "blocked" if it failed during its setup, probably because of a bug in some
+# other rule. If more than half of this rule's tests pass, the blocked ones are ignored.
+# Otherwise they count as failures.
 function add_rule(tag,    i)
 {
     if (!(tag in tests) || (tag in of)) {
@@ -151,13 +157,13 @@ function add_rule(tag,    i)
     part_sum[part_of[tag]]++
 }
 
-# Scores the last rows of the grade table: safety, liveness, the scenarios, and the
-# rule() annotations in the student's code. These rows are worth seven points together.
+# Awards the seven points that belong to no single Raft rule. They are for safety (3),
+# liveness (2), passing the scenarios (1), and labeling each rule in the code with a
+# rule() call (1). `first` is the first of these four rows in the grade table.
 #
-# A Raft that does nothing is trivially safe, but should not earn points for that. The
-# total of these rows is therefore capped. The cap grows with the number of rules whose
-# tests pass, and reaches seven when half of the rules pass. A safety violation reduces
-# the total to zero.
+# A Raft that does nothing is trivially safe, but should not earn points for that. So
+# the points become available gradually, as more rules pass their tests. All are
+# available once half of the rules pass. A safety violation forfeits them all.
 function score_last_rows(first,    left, i, tag)
 {
     left = int((2 * 7 * points + first - 2) / (first - 1)) # the points available, rounded up
@@ -239,8 +245,8 @@ END {
     }
     while ((getline mark < marks) > 0) {
         match(mark, /out, [A-Z_0-9]*/)
-        # If a rule's tests already fail, do not also deduct a point for its missing
-        # rule() annotation.
+        # Students must label each Raft rule in their code with a rule() call. Deduct
+        # nothing for a missing label if the rule has already failed its tests.
         if (!(substr(mark, RSTART + 5, RLENGTH - 5) in failed)) {
             failed["marks"] = "each_rule_is_named"
             said["marks"] = "A rule() annotation is missing or misplaced: " mark

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# grade_all.sh - grades students' submissions, each in a temporary copy of the lab outside
-# this tree:
-#   grade_all.sh N FOLDER...
+# grade_all.sh - grades students' submissions for lab number N. Each submission is
+# graded in a temporary copy of the lab, outside the project's folder.
+#
+# Usage: grade_all.sh N FOLDER...
 #
 # N is the lab's number. Each FOLDER holds one student's submission: either the whole
 # lab, or just the edited files, in any subfolder.
@@ -9,9 +10,9 @@
 # The script prints one line per student, with the points and the main failure. With
 # JSON=1 in the environment, it prints one JSON object per student instead.
 #
-# It also writes files to $B/grade/labN, where $B is the build directory. points.csv has
-# all students' points. Each student's feedback is saved as text, and as JSON for
-# Gradescope and GitHub Classroom (docs/teaching.md).
+# The results are also saved in $B/grade/labN, where $B is the build directory. There,
+# points.csv has all students' points. Each student's feedback is saved as text, and as
+# JSON for Gradescope and GitHub Classroom (docs/teaching.md).
 #
 # $MAKE names the make program.
 set -eu
@@ -50,10 +51,10 @@ files_named() { # raft/election.c
         }' | sort -k 1,1n -k 2,2n -k 3 | cut -d ' ' -f 3-
 }
 
-# Copies a student's source file, and repairs differences between platforms. Converts
-# UTF-16, and removes a byte order mark and carriage returns. Rewrites #include paths
-# with lowercase letters and forward slashes. Also removes `static` from the graded
-# functions, because other object files call them.
+# Copies a student's source file from $1 to $2, and makes it compile on this machine:
+# - Converts UTF-16 to UTF-8, and removes a byte order mark and carriage returns.
+# - Converts #include paths to lowercase, and their backslashes to slashes.
+# - Removes `static` from the functions listed in $3, because other files call them.
 copy_text() { # from to functions
     case $(od -An -N 2 -tx1 "$1" | tr -d ' ') in
     fffe | feff) iconv -f UTF-16 -t UTF-8 "$1" ;;
@@ -182,8 +183,9 @@ grade_one() { # number
 
 # ---- Grading all submissions ------------------------------------------------
 
-# Prints the field named $1 from the grading result in file $2. The result is JSON, such
-# as {"lab":1,"points":5,"of":6,...}.
+# Prints one field of a student's grade, which is stored as JSON in file $2. $1 names
+# the field: "points" (the points earned), "of" (the maximum), or "breaks" (the main
+# failure).
 part() { # points|of|breaks result
     case $1 in
     breaks) sed 's/.*"breaks":"\(.*\)","story":.*/\1/; s/\\\(["\\]\)/\1/g' "$2" ;;

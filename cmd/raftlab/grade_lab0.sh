@@ -1,11 +1,15 @@
 #!/usr/bin/env bash
-# grade_lab0.sh - runs the tests of lab 0, which `make grade` has built, and prints
-# the points. It also saves this report in the file $B/lab/told, which grade_all.sh reads.
-#   grade_lab0.sh [--json]
+# grade_lab0.sh - runs the tests of lab 0, which `make grade` has built, and prints the
+# points.
+#
+# Usage: grade_lab0.sh [--json]
+#
+# A copy of the report is saved for grade_all.sh. It goes in the file lab/told, under
+# the build directory $B.
 #
 # Each test in lab.txt checks one rule of the paper, and is worth one point. Two more
-# tests, which run whole clusters, are worth seven points together. That number must stay
-# seven, because grade_all.sh computes every lab's maximum as its rules plus seven.
+# tests run whole clusters, and are worth seven points together. Do not change that
+# total: grade_all.sh assumes that every lab has one point per rule, plus seven.
 set -eu
 export LC_ALL=C
 

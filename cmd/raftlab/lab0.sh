@@ -1,7 +1,8 @@
 #!/bin/sh
-# lab0.sh - sets up lab 0 in FOLDER, a copy of this tree created by lab.sh. It empties
-# the function bodies in figure2.c, and lists the tests of the paper's rules in lab.txt.
-#   lab0.sh FOLDER
+# lab0.sh - turns a copy of this project, made by lab.sh, into lab 0. The script empties
+# the function bodies in figure2.c. It also adds the lab's tests to lab.txt.
+#
+# Usage: lab0.sh FOLDER
 set -eu
 
 folder=$1

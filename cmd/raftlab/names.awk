@@ -13,8 +13,9 @@ function name_of_test(line)
     return line
 }
 
-# Returns the program that runs a test file, such as "core/test_sec7_log". One program
-# runs all test scripts in tests/core/.
+# Returns the name of the program that runs the tests in `file`. For example,
+# tests/unit/core/test_sec7_log.c is run by "core/test_sec7_log". All test scripts in
+# tests/core/ share one program.
 function program_of(file)
 {
     if (file ~ /^tests\/core\//) {

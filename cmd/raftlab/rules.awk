@@ -19,8 +19,9 @@ FILENAME == "raft/rules.h" {
     next
 }
 
-# Returns the rule of the paper that a test checks, based on the start of the test's
-# name. For example, fig2_ae5_commit_stops_... gives AE_5, step 5 of AppendEntries.
+# Returns the tag of the Raft rule that a test checks. The first two words of the test's
+# name identify the rule. For example, "fig2_ae5" means Figure 2, AppendEntries, step 5,
+# whose tag is AE_5.
 function rule_of(test)
 {
     match(test, /^[a-z0-9]*_[a-z0-9]*/)

@@ -1,19 +1,29 @@
 # tests.awk - selects a lab's tests, and prints their lines for lab.txt.
 #
-# A test is selected if docs/labs.md lists it for the lab. It is also selected if it
-# checks a rule that the student implements, or catches a known bug in the student's
-# functions. However, test files that match the pattern `later` belong to later labs.
-# From those files, only the listed tests are selected.
+# A lab gets these tests:
+# - The tests that docs/labs.md names for the lab.
+# - The tests of each Raft rule that the student implements.
+# - The tests that catch a known bug in the functions that the student writes.
 #
-# Inputs, in order: raft/rules.h, .rules (the lab's rules and listed tests), the lab's
-# files, tests/mutants/, and the test files.
+# The last two kinds exclude tests of topics that have not been taught yet. The variable
+# `later` holds a pattern for the file names of those tests.
+#
+# Input files, in order:
+# 1. raft/rules.h, which defines all Raft rules.
+# 2. .rules, which names the lab's rules and any extra tests from docs/labs.md.
+# 3. The source files that the student edits, with the solutions removed.
+# 4. The known bugs in tests/mutants/.
+# 5. The test files.
 
 FILENAME == ".rules" { ours[$1] = 1; next }
 
-# Each .mut file describes a known bug in one source line, and names the tests that
-# catch the bug. If that line is missing from the lab's files, the student must write
-# it, and could make the same mistake. Record those tests in killer[], so that the lab
-# includes them.
+# Find the tests that catch mistakes that the student could make, and collect them in
+# killer[].
+#
+# Each .mut file describes a known bug: a correct source line ("find:"), and the tests
+# that fail if that line is wrong ("killed-by:"). The student's files have the solutions
+# removed. So if the line is missing there, the student must write it, and could
+# introduce the bug.
 FILENAME ~ /\.mut$/ {
     if ($1 == "file:") {
         file = $2

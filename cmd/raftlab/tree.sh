@@ -1,7 +1,8 @@
 # tree.sh - defines copy_tree(), which copies this tree for a student.
 #
-# The copy omits the known bugs in tests/mutants/, because those files quote the correct
-# code. It also omits the documents that describe these bugs.
+# Students do not get the known bugs in tests/mutants/, because those files quote the
+# correct code. The documents that describe these bugs are left out too.
+#
 # shellcheck shell=sh
 
 [ -d tests/mutants ] || {
@@ -9,8 +10,9 @@
     exit 1
 }
 
-# Creates or updates the copy. It uses tar, because one cp for each of over 1,000 files
-# would be slow.
+# Copies the project into the folder $1, or updates an earlier copy there. Uses tar,
+# because running cp for each of over 1,000 files would be slow.
+#
 # shellcheck disable=SC2086 # the file names contain no spaces
 copy_tree() { # folder
     copied=$(find Makefile LICENSE README.md .clang-format .devcontainer raft kv net \

@@ -46,8 +46,8 @@ static const struct option_choice levels[] = {{"logs", UP_TO_LOGS},
 enum { SPEC_COUNT = 13 };
 
 /* Fills in `specs`, the table of command-line options. The parser will store
- * each option's value in *arguments. For some options, it will also record in
- * *given that the user has passed them. */
+ * each option's value in *arguments. It will note in *given which options the
+ * user passed, so that invalid combinations can be rejected. */
 static void fill_specs(struct option_spec specs[SPEC_COUNT],
                        struct arguments *arguments, struct given *given)
 {
@@ -278,8 +278,9 @@ enum options_result arguments_parse(int argc, char **argv,
     }
     if (cluster_plugin != NULL && arguments->file_count == 0) {
         arguments->random = true;
-        /* Run the default seeds in a single process, unless --jobs is given. A
-         * failing test then reports the same seed every time. */
+        /* Run the default seeds in a single process, unless --jobs is given.
+         * With several processes, timing would decide which failing seed is
+         * reported first. */
         if (!given.seeds) {
             arguments->seeds = "1..300";
             arguments->jobs = given.jobs ? arguments->jobs : 1;

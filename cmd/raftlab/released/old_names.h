@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: MIT
  *
- * old_names.h - aliases for internal names that earlier releases had.
+ * old_names.h - keeps students' old lab solutions compiling after a rename.
  *
- * A lab's files are compiled with this header included first, so a solution
- * written for an earlier release still compiles. When you rename anything that
- * raft/internal.h or kv/internal.h makes visible, add its old name here.
- * `make check-released` grades such solutions.
- */
+ * A solution written for an earlier release of this project may use names that
+ * have since changed. This header defines those names as aliases, and is
+ * included before each file that a student edits.
+ *
+ * When you rename anything that raft/internal.h or kv/internal.h makes visible,
+ * add its old name here. `make check-released` tests that old solutions still
+ * work. */
 #ifndef RAFTLAB_RELEASED_OLD_NAMES_H
 #define RAFTLAB_RELEASED_OLD_NAMES_H
 

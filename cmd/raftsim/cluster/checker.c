@@ -247,9 +247,9 @@ void checker_step(struct checker *checker, size_t server_index,
     if (current.commit_index > previous.commit_index) {
         checker_see_commit(checker, server_index, core, previous.commit_index);
     }
-    /* Update server->config only after checker_see_commit(). The leader counted
-     * its majority under the old configuration, so that check must use the old
-     * configuration too. */
+    /* Keep this update after checker_see_commit(), which checks that newly
+     * committed entries are on a majority. The leader committed them under the
+     * old configuration, so the check needs the old one too. */
     if (out->config_changed) {
         server->config = *raft_config_of(core);
     }

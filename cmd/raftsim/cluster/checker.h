@@ -43,12 +43,14 @@ struct checker *checker_create(void);
 /* Frees the checker. Does nothing if `checker` is NULL. */
 void checker_destroy(struct checker *checker);
 
-/* Makes the checker report only the safety properties whose names begin with
- * `properties`, such as "Fig3:". The default, "", selects all. The string must
- * outlive the checker.
+/* Limits which violations the checker reports.
  *
- * If `allow_votes` is true, a server may vote twice in one term without being
- * reported. */
+ * `properties` is a name prefix. For example, "Fig3:" selects only the safety
+ * properties of Figure 3. The default, "", selects all. The string must outlive
+ * the checker.
+ *
+ * If `allow_votes` is true, the checker also ignores a server that votes twice
+ * in one term. */
 void checker_select_properties(struct checker *checker, const char *properties,
                                bool allow_votes);
 
@@ -69,9 +71,9 @@ void checker_stop(struct checker *checker, size_t server_index);
 void checker_step(struct checker *checker, size_t server_index,
                   const struct raft *core, const struct raft_effects *out);
 
-/* Looks for a safety violation that explains a failed assertion in raft_step().
- * Call it right after the failure. It checks the server's term, vote and commit
- * index. */
+/* Call this right after an assertion has failed in raft_step(). Checks the
+ * server's term, vote and commit index, in case a safety violation caused the
+ * failure. */
 void checker_core_aborted(struct checker *checker, size_t server_index,
                           const struct raft *core);
 
@@ -80,11 +82,13 @@ void checker_core_aborted(struct checker *checker, size_t server_index,
 void checker_send(struct checker *checker, size_t server_index,
                   const struct raft_message *message);
 
-/* Checks that the state reported by message `m` is already on the sender's disk
- * (Fig2:PS.1). Returns NULL if so. Otherwise returns a static string that names
- * the unsaved state, such as "its vote".
+/* Finds state that a server should have saved before sending message `m`.
+ * Figure 2 requires the term, vote and log to be on disk before a server
+ * responds (Fig2:PS.1).
  *
- * `core` is the sender's Raft state, or NULL if unavailable. */
+ * Returns a static string that names the unsaved state, such as "its vote", or
+ * NULL if everything is saved. `core` is the sender's Raft state, or NULL if
+ * unavailable. */
 const char *checker_missing_on_disk(const struct sim_disk *disk,
                                     const struct raft *core,
                                     const struct raft_message *m);

@@ -76,9 +76,8 @@ struct checked_server {
     raft_index last_index;
     raft_index snapshot_index;
     /* The server's cluster configuration, used to check that committed entries
-     * are on a majority. One input can both commit entries and change the
-     * configuration. Those commits must be checked against the earlier
-     * configuration, so checker_step() updates this field after that check. */
+     * are on a majority. checker_step() updates it only after that check,
+     * because the entries were committed under the previous configuration. */
     struct raft_config config;
     /* If this server is a leader, its matchIndex for each server id. Otherwise
      * all 0. */
@@ -115,7 +114,8 @@ struct checker {
     raft_index client_seen_index;
     raft_index acknowledged_index;
     uint64_t check_counts[RAFT_RULE_COUNT];
-    /* Only properties whose names begin with this prefix are reported. */
+    /* Selects the safety properties to report, by name prefix. For example,
+     * "Fig3:" selects those of Figure 3. */
     const char *properties;
     /* If true, a server that votes twice in one term is not reported. */
     bool allow_votes;
@@ -149,9 +149,9 @@ void checker_see_snapshot(struct checker *checker, size_t server_index,
                           const struct raft *core,
                           const struct raft_effects *out);
 
-/* Checks that a follower really has log entry `match` on its disk. Called when
- * the leader of `term` raises the follower's match_index to `match`. The
- * follower is members[slot] in the leader's configuration. */
+/* Called when the leader of `term` raises a follower's match_index to `match`.
+ * Checks that the follower really has that entry on its disk. `slot` is the
+ * follower's position in the leader's list of members. */
 void checker_see_match(struct checker *checker,
                        const struct checked_server *leader, raft_term term,
                        size_t slot, raft_index match);

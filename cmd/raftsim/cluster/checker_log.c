@@ -114,10 +114,12 @@ static void check_completeness(struct checker *checker,
     }
 }
 
-/* Checks Leader Completeness for the current leaders when the entry at `index`
- * is first committed. Delayed replies can let an old leader commit an entry
- * when a newer leader already exists. The check at the newer leader's election
- * did not cover that entry, so it is checked now. */
+/* Checks that every leader of a later term has the newly committed entry at
+ * `index` (Leader Completeness).
+ *
+ * Checking each leader at its election is not enough. Suppose that S2 is
+ * elected in term 3. Delayed replies can still let S1, the leader of term 2,
+ * commit an entry afterwards. S2 must have that entry too. */
 static void check_later_leaders(struct checker *checker, raft_index index)
 {
     for (size_t i = 0; i < CHECKER_MAX_SERVERS; i++) {
@@ -165,10 +167,12 @@ static bool on_majority(const struct checker *checker,
     return holder_count > voter_count / 2;
 }
 
-/* Every acknowledged entry must be on a majority of the disks in the latest
- * committed configuration. If that is the joint configuration C_old,new, only a
- * majority of C_new is required. The leader may already have switched to C_new,
- * and then commits entries without C_old. */
+/* Every entry acknowledged to a client must be stored on a majority of the
+ * servers. The latest committed configuration defines that majority.
+ *
+ * Once C_old,new is committed, the leader may switch to C_new and commit
+ * entries without C_old. So for a committed C_old,new, this check counts only
+ * the servers in C_new. */
 raft_index checker_lost_index(const struct checker *checker)
 {
     const struct raft_config *config = &checker->committed_config;
@@ -185,8 +189,9 @@ raft_index checker_lost_index(const struct checker *checker)
     return 0;
 }
 
-/* Handles the first commit of `index` by any server. That server must be a
- * leader, and the entry must be on a majority of disks. */
+/* Records the entry at `index` when the first server commits it. Reports a
+ * violation if that server is not a leader, or if the entry is not on a
+ * majority of disks. */
 static void see_first_commit(struct checker *checker, size_t server_index,
                              const struct raft *core, raft_index index)
 {

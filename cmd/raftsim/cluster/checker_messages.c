@@ -91,10 +91,9 @@ const char *checker_missing_on_disk(const struct sim_disk *disk,
         return "the state changes that the message depends on";
     }
     if (disk->current_term > m->term) {
-        /* The sender has saved a newer term since it created this message. In
-         * that term, it may have voted again or had its entries replaced. The
-         * disk therefore no longer shows whether the message's vote or entries
-         * were saved, so report nothing as missing. */
+        /* The sender has saved a newer term since it created this message. The
+         * vote or entries in the message may have been saved and then
+         * overwritten, so give the sender the benefit of the doubt. */
         return NULL;
     }
     if ((is_reply(m) || vote != RAFT_NO_SERVER) &&

@@ -17,13 +17,12 @@ void cluster_notify(const struct cluster_server *server,
  * server's Raft code to the simulation. */
 struct raft_node_parts cluster_node_parts(struct cluster_server *server);
 
-/* Does the work that an input has left for the server: applies committed
- * entries, and completes the disk writes and snapshots that are not being
- * delayed.
+/* Finishes a raft_node_*() call on a server: applies committed entries, and
+ * completes disk writes and snapshots. Work stays pending if the server is set
+ * to a slow disk or to manual control.
  *
- * Call it after giving the server an input through a raft_node_*() function,
- * and pass that function's result as `error`. If the disk has failed, stops the
- * server and returns RAFT_EDISK. Otherwise returns `error`. */
+ * Pass the call's result as `error`. If the disk has failed, stops the server
+ * and returns RAFT_EDISK. Otherwise returns `error`. */
 enum raft_error cluster_finish_call(struct cluster_server *server,
                                     enum raft_error error);
 
@@ -34,9 +33,9 @@ void cluster_restore(struct cluster_server *server);
  * received from the leader. `self` is the struct cluster_server. */
 void cluster_on_install(void *self, const struct raft_snapshot *snapshot);
 
-/* Makes one pending snapshot durable, and tells the server's Raft code. A
- * snapshot that the server took itself goes before one that it received from
- * the leader. */
+/* Makes one finished snapshot durable, and tells the server's Raft code. If the
+ * server has both its own snapshot and one from the leader, its own is
+ * chosen. */
 enum raft_error cluster_publish_one(struct cluster_server *server);
 
 /* Stops a running server as in a crash. `torn` selects the pending writes that

@@ -26,7 +26,8 @@ struct machine_plugin {
     void (*saved)(struct cluster_server *server, raft_index index);
     void (*loaded)(struct cluster_server *server, raft_index index);
     void (*stopped)(struct cluster_server *server);
-    /* Called after a failed assertion or a fatal signal has aborted the run. */
+    /* Called when the simulation is aborted by a failed assertion or a fatal
+     * signal. */
     void (*crashed)(struct cluster *cluster);
     /* Frees cluster->plugin_state. */
     void (*destroy)(struct cluster *cluster);
@@ -37,9 +38,9 @@ struct machine_plugin {
     /* The message to print if randomized testing finds no failure. */
     const char *verdict;
     const char *program; /* the program's name, from argv[0] */
-    /* The scenario file being written for a failed run, or NULL. While this is
-     * set, the plugin prints each client write that it generates to the file,
-     * so that the user can see the writes. */
+    /* Normally NULL. While a failed simulation is being saved as a scenario,
+     * this is the output file. The hooks above then print each client write
+     * there, for the user to read. */
     FILE *scenario_out;
 };
 

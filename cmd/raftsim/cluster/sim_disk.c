@@ -79,7 +79,7 @@ void sim_disk_wipe(struct sim_disk *disk)
     *disk = (struct sim_disk){0};
 }
 
-/* ---- The storage callbacks that a server writes through ------------------ */
+/* ---- Callbacks that a server calls to write to this disk ----------------- */
 
 static int add_write(struct sim_disk *disk, const struct sim_write *write)
 {
@@ -94,8 +94,9 @@ static int add_write(struct sim_disk *disk, const struct sim_write *write)
 }
 
 /* Returns true if this write should fail because the test has set disk->fails.
- * Clears the flag, so only one write fails. A buggy server that ignores the
- * error can thus keep running until the safety checker catches it. */
+ *
+ * Only one write fails, and later ones succeed. A buggy server that ignores the
+ * error then runs on, and the safety checker can catch it. */
 static bool consume_failure(struct sim_disk *disk)
 {
     const bool fails = disk->fails;
@@ -407,12 +408,12 @@ const struct raft_entry *sim_disk_entry(const struct sim_disk *disk,
                : NULL;
 }
 
-/* Returns true if the disk's log has an entry with this index and term, or if
- * the disk's snapshot covers the index.
+/* Returns true if the disk has the entry with this index and term, in its log
+ * or its snapshot.
  *
- * For an index in the snapshot, `term` is ignored because there is nothing
- * reliable to compare it with. The snapshot does not record each entry's term,
- * and the log may still hold a stale entry at that index. */
+ * If the snapshot covers the index, any term matches, because a snapshot does
+ * not record each entry's term. The log cannot supply the term either: its
+ * entry at that index may be stale. */
 bool sim_disk_has(const struct sim_disk *disk, raft_index index, raft_term term)
 {
     const struct raft_entry *entry = sim_disk_entry(disk, index);

@@ -98,12 +98,13 @@ struct sim_torn_write {
     /* A crash can interrupt an append midway. This many entries of the
      * interrupted append survive. */
     size_t entries;
-    /* How many further pending writes of currentTerm and votedFor survive, even
-     * if earlier log writes are lost. This can happen on a real server, which
-     * keeps those two values in a different file from the log. */
+    /* How many pending writes of currentTerm and votedFor survive the crash, in
+     * addition to those counted in `writes`. A real server keeps these two
+     * values in their own file, so they can survive even if earlier log writes
+     * are lost. */
     size_t hard_states;
-    /* Simulates a faulty disk: the crash removes this many entries from the end
-     * of the log, although they were reported as durable. */
+    /* How many durable entries vanish from the end of the log when the server
+     * crashes. This simulates a faulty disk. */
     size_t lost;
 };
 
@@ -163,9 +164,9 @@ void sim_snapshot_free(struct sim_snapshot *snapshot);
  * on this disk. */
 struct raft_snapshots sim_snapshots_interface(struct sim_disk *disk);
 
-/* Stores a snapshot that the server has taken, without making it durable. The
- * disk takes ownership of `bytes`. Any earlier snapshot in disk->taken is
- * discarded. */
+/* Writes a snapshot that the server has taken, as if to a temporary file. A
+ * crash loses it until sim_disk_publish() makes it durable. It replaces any
+ * earlier such snapshot. The disk takes ownership of `bytes`. */
 void sim_disk_take_snapshot(struct sim_disk *disk,
                             const struct raft_snapshot *meta, uint8_t *bytes);
 
@@ -177,8 +178,8 @@ void sim_disk_publish(struct sim_disk *disk, struct sim_snapshot *snapshot);
 /* Returns true if all chunks of the leader's snapshot have arrived. */
 bool sim_disk_has_received(const struct sim_disk *disk);
 
-/* Returns true if the disk holds a complete snapshot that is not durable
- * yet. */
+/* Returns true if a snapshot is fully written, and is waiting for
+ * sim_disk_publish() to make it durable. */
 bool sim_disk_can_publish(const struct sim_disk *disk);
 
 #endif

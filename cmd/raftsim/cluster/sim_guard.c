@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: MIT
  *
  * sim_guard.c - catches assertion failures with setjmp() and longjmp(), so that
- * they end one simulation run instead of the whole program.
- */
+ * they end one simulation run instead of the whole program. */
 #include "cmd/raftsim/cluster/sim_guard.h"
 
 #include <setjmp.h>

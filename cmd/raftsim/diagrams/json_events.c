@@ -116,7 +116,9 @@ static void put_indexes(struct json *json, const struct server_state *leader,
 /* The state for printing the servers' logs, either whole or as changes since
  * they were last printed. */
 struct log_printer {
-    bool is_delta; /* print changes instead of whole logs */
+    /* If true, print only how each log has changed since it was last
+     * printed. */
+    bool is_delta;
     /* The most recently printed state of each server, or NULL. */
     const struct server_state *printed[CLUSTER_MAX_SERVERS];
 };
@@ -151,9 +153,9 @@ static void put_log_delta(struct json *json, const struct server_state *before,
     }
     size_t end = compacted;
 
-    /* If a server's log has only grown, its old and new states point to the
-     * same array of entries. The old entries are then known to be equal, so
-     * skip comparing them. */
+    /* `before` and `now` are two recorded copies of one server's state. If the
+     * log has only grown, they share one array, so the old entries need no
+     * comparison. */
     if (end < shared && before->entries == now->entries) {
         end = shared;
     }
@@ -271,7 +273,8 @@ static void put_sim_event(struct json *json, const struct sim_event *sim_event)
     } else if (sim_event->what == SIM_STOPPED) {
         json_boolean(json, "disk_failed", sim_event->disk_failed);
     } else if (sim_event->index > 0) {
-        /* An entry was proposed or applied, or a snapshot was installed. */
+        /* This is the log index of a proposed or applied entry, or the last
+         * index in an installed snapshot. */
         json_number(json, "index", sim_event->index);
     }
     if (sim_event->term > 0) {

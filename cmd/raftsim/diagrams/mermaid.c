@@ -26,7 +26,7 @@ struct mermaid {
     /* For each message number, true if that message is a heartbeat or a
      * successful reply to one. */
     bool *is_idle;
-    /* The latest state of each server at the current point in the diagram. */
+    /* Each server's state after the events drawn so far. */
     const struct server_state *shown[CLUSTER_MAX_SERVERS];
 };
 
@@ -153,8 +153,8 @@ static void print_terms(FILE *out, const struct server_state *server)
     }
 }
 
-/* Adds a note to the diagram that shows a server's log and commit_index, if
- * either has changed. Called at the end of each scenario event. */
+/* Shows a server's log and commit_index in a diagram note, if either has
+ * changed. Called at the end of each scenario event. */
 static void print_log(const struct mermaid *m, size_t server_index,
                       const struct server_state *before)
 {

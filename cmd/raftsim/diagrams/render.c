@@ -1,15 +1,14 @@
 /* SPDX-License-Identifier: MIT
  *
- * render.c - plays a scenario, and writes the recording in the requested
- * format.
- */
+ * render.c - runs a scenario in the simulator, and writes what happened in the
+ * requested format, such as text or SVG. */
 #include "cmd/raftsim/diagrams/render.h"
 
 #include "cmd/raftsim/diagrams/draw.h"
 #include "cmd/raftsim/recording/transcript.h"
 
-/* An invalid scenario produces no diagram. In the text format, the events
- * before the invalid line are still printed. */
+/* If the scenario has an invalid line, most formats print nothing. RENDER_TEXT
+ * still prints the events before that line. */
 enum player_result render_scenario(const struct scenario *scenario,
                                    enum render_format format, FILE *out,
                                    struct scenario_error *error)

@@ -121,8 +121,9 @@ const struct svg_step *svg_step_before(const struct svg *svg,
  * axis. The position must be within the diagram. */
 const struct svg_event *svg_event_at(const struct svg *svg, int column);
 
-/* Wraps the diagram into rows (strips), and sets svg->strips, svg->width and
- * svg->lane. Call svg_assign_columns() first. */
+/* Wraps a long diagram into rows, and stores them in svg->strips. Also sets the
+ * diagram's width and the vertical distance between servers. Call
+ * svg_assign_columns() first. */
 void svg_find_strips(struct svg *svg);
 /* A long diagram wraps into several rows. Returns the row that shows position
  * `column` of the time axis, or the last row if `column` is past the end. */
@@ -141,12 +142,11 @@ __attribute__((format(printf, 2, 3))) void svg_printf(const struct svg *svg,
                                                       const char *format, ...);
 /* Returns a generous estimate of the width of `text`, in pixels. */
 int svg_text_width(const char *text, int font_size);
-/* Draws the label above a scenario event, with the event's text and the results
+/* Draws the label above a scenario event: the event's text, and the results
  * that clients received. If svg->out is NULL, only measures the label.
  *
- * Returns the number of lines in the label. If the event is drawn too narrow
- * for its text, returns a large number (99), so that the caller widens the
- * event. */
+ * Returns the number of lines in the label, or 99 if the text does not fit the
+ * width. The caller should then give the event more horizontal space. */
 int svg_draw_event_label(const struct svg *svg, const struct svg_event *event,
                          int x, int y);
 /* Draws the scenario's commentary (its `say` lines) as numbered footnotes,
@@ -158,9 +158,9 @@ void svg_draw_note_number(const struct svg *svg, int number, int x, int y);
 
 /* Returns the fill colour for a term, as a CSS colour. */
 const char *svg_term_colour(raft_term term);
-/* Returns the width needed to draw a server's log, in columns of the diagram's
- * time axis. If `with_role` is true, includes space for the name of the
- * server's role. */
+/* Returns the width of the picture of a server's log, in units of SVG_COLUMN
+ * pixels. If `with_role` is true, includes space for the name of the server's
+ * role. */
 int svg_log_columns(const struct server_state *state, bool with_role);
 /* Returns true if two states of a server have the same role and term. The
  * diagram draws such states as one rectangle. */

@@ -106,9 +106,9 @@ static void place_sim_event(struct plan *plan,
 
 enum { MIN_COLUMNS = 3, ROLE_COLUMNS = 6, MAX_LINES = 4 };
 
-/* Returns the text that precedes the current event in the scenario, joined into
- * one string. `verb` selects section headings (SCENARIO_MARK) or commentary
- * (SCENARIO_SAY). */
+/* Returns the headings or the commentary that the scenario has before the
+ * current event, joined into one string. Pass SCENARIO_MARK for the headings,
+ * or SCENARIO_SAY for the commentary. */
 static const char *annotations(const struct plan *plan, enum scenario_verb verb)
 {
     FILE *out = arena_text_open(&plan->svg->recording->arena);

@@ -3,10 +3,9 @@
  * svg_messages.c - draws each Raft message in the SVG diagram as an arrow from
  * its sender to its receiver.
  *
- * Requests are solid lines, and replies are dashed. The arrow of a lost message
- * ends in a cross before the receiver. The arrow of a message that is still in
- * flight at the end is dotted, and has no head.
- */
+ * Requests are solid lines, and replies are dashed. A lost message stops short
+ * of its receiver, and is marked with a cross. A message still in flight when
+ * the scenario ends is a dotted line without an arrowhead. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -130,7 +129,9 @@ static void draw_arrow(const struct svg *svg, const struct svg_arrow *arrow)
     const struct style style = style_of(svg->recording, arrow);
     struct line lines[2];
     const int count = lines_of(svg, arrow, lines);
-    /* A long arrow crosses much of the diagram, so it is drawn translucent. */
+    /* A message that arrives late has a long arrow, which may wrap into another
+     * row (count > 1). Draw it translucent, so that it hides less of the
+     * diagram. */
     const bool is_late = count > 1 || arrow->to - arrow->from > LATE_COLUMNS;
 
     svg_printf(

@@ -183,9 +183,8 @@ static void draw_bar(const struct svg *svg, const struct segment *segment)
 
 /* ---- Drawing one server in one row of the diagram ------------------------ */
 
-/* Each row of the diagram shows the servers' logs in its left margin. Returns
- * the column at which one server's log must start, in order to end at the edge
- * of that margin. */
+/* Returns the column at which to start drawing a server's log in the left
+ * margin of a diagram row. The log is right-aligned in that margin. */
 static int prefix_log_column(const struct svg_strip *strip,
                              const struct server_state *state)
 {

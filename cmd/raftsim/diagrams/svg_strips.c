@@ -15,16 +15,21 @@ enum {
      * servers. Each further server adds EXTRA_COLUMNS. */
     MAX_COLUMNS = 62,
     EXTRA_COLUMNS = 4,
-    /* Penalties for wrapping the diagram into a new row at a bad place, such as
-     * inside an event. They are weighed against wasted space: a row with n
-     * unused columns has the penalty n * n. */
+    /* A long diagram wraps into rows, at the places with the lowest total
+     * penalty. These are the penalties for a break:
+     * - NO_MARK: anywhere but at a section heading.
+     * - IN_EVENT: in the middle of one scenario command.
+     * - ARROW, HEARTBEAT_ARROW: through a message's arrow.
+     * - NEVER: through a heading, a label or a log.
+     *
+     * For comparison, leaving n columns of a row empty costs n * n. */
     NO_MARK = 14 * 14,
     IN_EVENT = 12 * 12,
     ARROW = 5 * 5,
     HEARTBEAT_ARROW = 2 * 2,
     NEVER = 1000 * 1000,
-    /* The diagram must not wrap within this many columns after the start of a
-     * scenario event, because the event's label is drawn there. */
+    /* The width reserved for an event's text label, in columns of the time
+     * axis. A label is never split across two rows of the diagram. */
     LABEL_COLUMNS = 10
 };
 
@@ -50,7 +55,8 @@ static long *find_costs(const struct svg *svg, int count)
         costs[event->column] += name == 0 ? NO_MARK : 0;
         for (int k = 1; k * SVG_COLUMN <= name && event->column + k < count;
              k++) {
-            /* Never wrap the diagram in the middle of a section heading. */
+            /* Starting a new row here would split a section heading, so give
+             * this position a prohibitive penalty. */
             costs[event->column + k] += NEVER;
         }
         for (int k = event->column + 1; k < event->end; k++) {
@@ -72,8 +78,8 @@ static long *find_costs(const struct svg *svg, int count)
 }
 
 /* Chooses where to wrap the diagram into rows, by dynamic programming. Returns
- * an array: if a row ends at column n, element n is the best column for it to
- * start. */
+ * an array that maps the end of each possible row to its best start. Both are
+ * positions on the time axis. */
 static int *find_breaks(const struct svg *svg, int count)
 {
     const int servers = (int)svg->server_count;
@@ -104,9 +110,9 @@ static int *find_breaks(const struct svg *svg, int count)
 
 enum { TOP = 48, MARKS = 22, BELOW_LABELS = 32, BELOW_BARS = 30, GAP = 22 };
 
-/* Each row of the diagram starts with a picture of the servers' roles and logs.
- * Returns the width of that picture, in columns, for a row that begins at
- * `column`. */
+/* Returns the width of a diagram row's left margin, which shows the servers'
+ * roles and logs. `column` is the position on the time axis at which the row
+ * begins. The width is in units of SVG_COLUMN pixels. */
 static int prefix_columns_at(const struct svg *svg, int column)
 {
     int widest = 0;
@@ -178,8 +184,8 @@ const struct svg_strip *svg_strip_of(const struct svg *svg, int column)
     const struct svg_strip *strip = svg->strips;
     const struct svg_strip *const last = strip + svg->strip_count - 1;
 
-    /* Stop at the diagram's last row, even if `column` lies beyond it. The
-     * arrow of an undelivered message can end there. */
+    /* The arrow of an undelivered message can end past the end of the time
+     * axis. For such a position, return the last row. */
     while (strip < last && strip->end <= column) {
         strip++;
     }

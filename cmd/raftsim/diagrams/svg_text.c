@@ -69,8 +69,9 @@ struct lines {
     size_t max_characters; /* per line */
 };
 
-/* Draws `text` with word wrapping, and advances lines->y. While svg->out is
- * NULL, nothing is drawn. Returns false if a word is too long for a line. */
+/* Draws `text` with word wrapping, and moves lines->y down past it. Returns
+ * false if a word is too long for a line. To measure text without drawing it,
+ * set svg->out to NULL; lines->y still moves. */
 static bool put_lines(const struct svg *svg, struct lines *lines,
                       const char *text)
 {
@@ -93,9 +94,10 @@ static bool put_lines(const struct svg *svg, struct lines *lines,
 
 /* ---- Event labels -------------------------------------------------------- */
 
-/* The label above a scenario event shows at most MAX_RESULTS client results. A
- * client result of up to SHORT_RESULT bytes is never wrapped. Any text in the
- * label is cut off after MAX_BYTES. */
+/* The diagram labels each scenario event with its text and the replies that
+ * clients received. A label shows at most MAX_RESULTS replies. A reply of up to
+ * SHORT_RESULT bytes stays on one line. The event's text and each reply are cut
+ * off at MAX_BYTES each. */
 enum { MAX_RESULTS = 3, SHORT_RESULT = 32, MAX_BYTES = 400 };
 
 int svg_draw_event_label(const struct svg *svg, const struct svg_event *event,

@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: MIT
  *
- * counterexample.c - writes the events that lead to a safety violation as a
- * scenario file. It then replays the file to confirm the violation.
+ * counterexample.c - turns a safety violation found by the model checker into a
+ * scenario file. Replays that scenario to confirm the violation.
  *
- * The model checker stores only states. This file recovers the event between
- * two states by trying every possible event. It also tracks the order in which
- * messages were sent, because scenario files refer to messages by that
- * order. */
+ * The model checker stores states, but not the events between them. Each event
+ * is found again by trying all events until one leads to the next state.
+ *
+ * Scenarios identify messages by their sending order, so that order is tracked
+ * here too. */
 #include "cmd/raftsim/model_check/counterexample.h"
 
 #include <errno.h>
@@ -118,9 +119,9 @@ static void print_crash(const struct trace *trace, size_t server_index,
 }
 
 /* Prints a scenario command that makes a server's election timer expire.
- * Normally this is the `timeout` command, which requires the server to start an
- * election. For a server that starts none, such as a non-voting member, prints
- * a `tick` command instead. */
+ * Normally this is `timeout`, but that command fails unless an election starts.
+ * Some servers, such as non-voting members, start none. For them, prints a
+ * `tick` command, which only advances the clock. */
 static void print_timeout(const struct trace *trace,
                           const struct explore_event *event)
 {
@@ -235,9 +236,9 @@ struct sought {
     const struct explore_state *state;
 };
 
-/* A callback that looks for the event between two consecutive states of the
- * counterexample. If `event` leads to the second state (sought->state), prints
- * the event and returns false to end the search. Otherwise returns true. */
+/* Prints `event` if it leads to the counterexample's next state, sought->state.
+ * Called for each possible event in turn. Returns true to try the next event,
+ * or false once the right one is found. */
 static bool print_if_it_leads(void *self, const struct explore_event *event,
                               const struct explore_state *next,
                               const char *violation)
@@ -305,7 +306,8 @@ void counterexample_print(struct explore_search *search, FILE *out)
     print_steps(&trace, search->violation_state);
     if (search->depth == 0) {
         /* The initial state already violates a property, so there is no event
-         * to print. End the scenario with a plain `run` command. */
+         * to print. But a replay starts the servers only at its first event,
+         * so supply one. */
         fputs("run\n", out);
     } else {
         print_at_server(&trace, &search->violation_event);
@@ -314,9 +316,10 @@ void counterexample_print(struct explore_search *search, FILE *out)
 
 /* ---- Replaying the counterexample ---------------------------------------- */
 
-/* Returns a phrase that tells the user whether the replay confirmed the
- * counterexample. It is confirmed if the replay violates the same safety
- * property. */
+/* Returns a phrase that says whether the simulator reproduced the model
+ * checker's `violation`. `result` and `text` come from replaying the
+ * counterexample in the simulator. The replay must fail on the property that
+ * `violation` names. */
 static const char *verdict(enum player_result result, const char *text,
                            const char *violation)
 {

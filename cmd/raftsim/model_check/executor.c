@@ -107,9 +107,9 @@ static void on_change_ended(void *self, uint64_t change_id,
     (void)outcome;
 }
 
-/* Checks that a read is not stale (section 8). The server must have applied the
- * last write that was committed before the read began. To make that write's log
- * index available here, the model checker uses the index as the read's id. */
+/* Checks that a read is not stale (section 8). In the model checker, read_id is
+ * the log index of the last write committed before the read began. The server
+ * must have applied at least that many entries. */
 static void on_read_answered(void *self, const struct raft_read_answer *answer)
 {
     struct executor *executor = self;

@@ -47,8 +47,8 @@ struct executor {
     /* The server's role after the last input that it processed. */
     enum raft_role role;
     struct explore_log machine; /* the state machine: all applied entries */
-    /* The state machine decoded from the leader's snapshot. It replaces
-     * `machine` when the snapshot is installed. */
+    /* The applied entries in a snapshot received from the leader. They become
+     * the server's state machine when the snapshot is installed. */
     struct explore_log restored;
     size_t sent_count;
     /* The messages sent during the event, in sending order. */

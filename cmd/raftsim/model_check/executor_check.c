@@ -87,7 +87,7 @@ static bool is_latest(const struct executor *executor,
            state_codec_encode_config(config, NULL) == code;
 }
 
-/* ---- Checks on a server's disk, run after every event -------------------- */
+/* ---- Checking a server's disk after every event -------------------------- */
 
 static void check_disk(struct executor *executor)
 {

@@ -3,9 +3,9 @@
  * model.c - the list of models that the model checker searches. A model is a
  * small cluster with a limit on the number of events of each kind.
  *
- * Keep some models that allow at least two log entries. Smaller models miss
- * bugs in half-written appends, in truncating the log on disk, and in the size
- * limit of AppendEntries. */
+ * Some of the models must allow two or more log entries. With fewer, the search
+ * misses bugs in half-written appends, in truncating the log on disk, and in
+ * the size limit of AppendEntries. */
 #include "cmd/raftsim/model_check/model.h"
 
 #include <string.h>
@@ -22,8 +22,9 @@ enum { ELECTION_TICKS = 2, HEARTBEAT_TICKS = 1 };
 #define NO_OP    .no_op = true
 #define LEARNERS .catch_up_rounds = 2
 
-/* The Raft options that the real server, raftd, uses. Leader leases are left
- * out, because the model checker does not simulate real time. */
+/* The Raft options of the real server, raftd, except for leader leases. A lease
+ * lets a leader serve reads by itself for a limited time, and the model checker
+ * does not simulate time. */
 #define SHIPPED                                                        \
     .pre_vote = true, .stickiness = true, .check_quorum = true, NO_OP, \
     .fast_backtracking = true, .max_in_flight_entries = 2
@@ -123,7 +124,7 @@ const struct explore_model explore_models[] = {
      .members = S1 | S2,
      .changes = {S1 | S2 | S3, S2 | S3},
      .options = {SHIPPED, LEARNERS}},
-    /* Models with snapshots (section 7). */
+    /* In the following clusters, servers also take snapshots (section 7). */
     {.name = "snapshot", BOUNDS(1, 2, 0, 0, 2, 2), .snapshots = 1},
     {.name = "snapshot-terms", BOUNDS(2, 1, 0, 0, 1, 2), .snapshots = 1},
     {.name = "snapshot-pieces",

@@ -24,15 +24,10 @@ enum {
 enum { S1 = 1, S2 = 2, S3 = 4 };
 
 /* A small cluster for the model checker to search, with limits that keep the
- * search finite. `terms` is the highest term that an election may reach. Most
- * other fields limit the number of events of one kind. Message loss and
- * reordering are unlimited.
- *
- * The initial configuration is stored in the log, as entry 1, only in models
- * with membership changes. */
+ * search finite. Message loss and reordering are unlimited. */
 struct explore_model {
     const char *name;
-    uint8_t terms;
+    uint8_t terms;   /* the highest term that an election may reach */
     uint8_t entries; /* maximum number of client writes */
     uint8_t crashes; /* maximum number of crashes; servers may restart */
     uint8_t duplicates;
@@ -49,7 +44,10 @@ struct explore_model {
     /* The initial members as a mask, such as S1 | S2; 0 means all servers. */
     uint8_t members;
     /* The new set of members for each successive membership change, as a bit
-     * mask such as S1 | S2. Unused elements are 0. */
+     * mask such as S1 | S2. Unused elements are 0.
+     *
+     * If there are any changes, the initial configuration is stored in the log,
+     * as entry 1. */
     uint8_t changes[EXPLORE_MAX_CHANGES];
     uint8_t snapshots; /* maximum number of snapshots, over all servers */
     bool two_chunks;   /* send a snapshot in two chunks instead of one */

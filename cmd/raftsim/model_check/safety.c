@@ -126,12 +126,12 @@ static struct raft_config in_force(const struct state_tables *tables,
                       : state_codec_decode_config(log->payloads[count - 1]);
 }
 
-/* One event can both commit entries and change the leader's configuration. So
- * the quorum may come from the configuration before the event (`before`) or
- * after it (`now`).
+/* One event can both commit entries and change the leader's configuration from
+ * `before` to `now`. Which configuration must supply the quorum?
  *
- * A leader changes configuration only once the previous configuration entry is
- * committed. So that entry, and all earlier ones, need a quorum of `before`. */
+ * Suppose that `before` is stored in log entry 5. The leader may append `now`
+ * only after entry 5 is committed. Entries 1 to 5 therefore need a quorum of
+ * `before`. For later entries, a quorum of either configuration is accepted. */
 bool safety_is_on_quorum(const struct state_tables *tables,
                          const struct explore_server_change *change,
                          const struct explore_log *log, size_t i)
@@ -197,8 +197,11 @@ void safety_check_new_leader(const struct state_tables *tables,
 }
 
 /* Checks an entry when it is first committed. The entry must be on a quorum of
- * disks. If leaders of later terms were already elected, they must have it
- * too. */
+ * disks.
+ *
+ * Delayed replies can let an old leader commit an entry after newer leaders
+ * have been elected. Those newer leaders must have the entry too (Leader
+ * Completeness). */
 static void check_first_commit(const struct state_tables *tables,
                                const struct explore_server_change *change,
                                struct safety_history *history,

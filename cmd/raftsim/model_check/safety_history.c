@@ -13,7 +13,7 @@
 
 enum { SEED_HISTORY = 3, TERM_COUNT = EXPLORE_MAX_TERMS + 2 };
 
-/* ---- Storing histories without duplicates -------------------------------- */
+/* ---- The table of distinct histories of leaders and commits -------------- */
 
 static void note_hashes(struct safety_histories *histories, uint32_t number,
                         const struct safety_history *history)
@@ -119,24 +119,24 @@ static uint32_t clear(struct safety_histories *histories, uint32_t number,
     read_history(histories, number, &history);
     for (size_t term = 0; term <= EXPLORE_MAX_TERMS; term++) {
         if (term < lowest) {
-            /* Every server has left this term, so no second leader can be
-             * elected in it. The Election Safety check no longer needs to know
-             * who led it. */
+            /* All servers are in later terms, so this term can never get a
+             * second leader. The Election Safety check no longer needs its
+             * leader's id. */
             history.leaders[term] = 0;
         }
         if (term <= lowest) {
-            /* Forget the log of this term's leader. If an older leader commits
-             * an entry late, Leader Completeness requires this log to contain
-             * the entry. But no server is in an older term any more, so no such
-             * commit can happen. */
+            /* A leader's log is saved only to check entries that a leader of an
+             * older term commits late (Leader Completeness). No server is in an
+             * older term any more, so the log can be forgotten. */
             history.leader_logs[term] = 0;
         }
     }
     for (size_t i = 0; i < EXPLORE_MAX_LOG; i++) {
         if (history.commit_terms[i] < lowest) {
-            /* All servers are past the term in which this entry was committed.
-             * So every future leader must have the entry (Leader Completeness),
-             * and the exact term can be forgotten. */
+            /* The Leader Completeness check asks only whether the commit term
+             * is below a new leader's term. All servers are already in later
+             * terms, so the answer will always be yes. Storing 0 gives the same
+             * answer. */
             history.commit_terms[i] = 0;
         }
     }

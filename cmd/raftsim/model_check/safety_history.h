@@ -1,35 +1,36 @@
 /* SPDX-License-Identifier: MIT
  *
- * safety_history.h - the facts about the past that the model checker needs for
- * the safety properties of Figure 3. They are each term's leader, that leader's
- * log, and the term in which each entry was committed.
+ * safety_history.h - what the model checker remembers about the past, in order
+ * to check the safety properties of Figure 3:
+ * - Who was the leader of each term.
+ * - Which log each leader had when elected.
+ * - In which term each entry was committed.
  *
- * A term's facts are erased once all servers are in later terms. States that
- * differ only in those obsolete facts then become equal, which keeps the search
- * small. */
+ * Once all servers are past a term, it can have no more elections or commits,
+ * so its details are erased. States that differ only in those details become
+ * equal, which keeps the search small. */
 #ifndef RAFTSIM_MODEL_CHECK_SAFETY_HISTORY_H
 #define RAFTSIM_MODEL_CHECK_SAFETY_HISTORY_H
 
 #include "cmd/raftsim/model_check/state_tables.h"
 
-/* The past leaders and commits, as remembered in one state of the model
- * checker. This struct must have no padding, because it is compared as raw
- * bytes. */
+/* The elections and commits that led to a cluster state. This struct must have
+ * no padding, because it is compared as raw bytes. */
 struct safety_history {
-    /* For each term, the id of its leader, or 0 if it had none. The id is
-     * erased once all servers are in later terms, because no second leader can
-     * then be elected. */
+    /* For each term, the id of its leader, or 0 if it had none. Used to detect
+     * a second leader in the same term. Reset to 0 once all servers are in
+     * later terms. */
     uint8_t leaders[EXPLORE_MAX_TERMS + 1];
-    /* For each log entry, the term in which it was committed. Leaders of later
-     * terms must have the entry. The term is reset to 0 once all servers are
-     * past it, because every future leader must then have the entry. */
+    /* For each log entry, the term in which it was committed. Used to check
+     * that leaders of later terms have the entry. Reset to 0 once all servers
+     * are in later terms; the check then still applies to every new leader. */
     uint8_t commit_terms[EXPLORE_MAX_LOG];
-    /* For each term, the log that its leader had when elected. The value is 1 +
-     * an index into state_tables.logs, or 0 if no log is recorded. */
+    /* For each term, the leader's log at the time of its election. 0 means that
+     * no log is recorded. Any other value n refers to log n - 1 in the table
+     * state_tables.logs. */
     uint16_t leader_logs[EXPLORE_MAX_TERMS + 1];
-    /* The longest log prefix that any server has committed. The prefix itself
-     * is stored in state_tables.logs, and this is its position in that
-     * table. */
+    /* The id, in the table state_tables.logs, of the list of all entries
+     * committed so far. */
     uint16_t committed;
 };
 
@@ -37,28 +38,25 @@ struct safety_histories {
     struct intern bytes;
     uint64_t (*hashes)[EXPLORE_PERMUTATIONS];
     size_t hash_capacity;
-    /* A cache for clear(), which takes a history and erases the facts about
-     * terms that all servers have left. The cache is indexed by the history's
-     * id and the lowest term of any server. An element is the resulting
-     * history's id + 1, or 0 if not yet computed. */
+    /* Cached results of clear(), which erases obsolete terms from a struct
+     * safety_history. There is one element for each pair of arguments: a
+     * history's id, and the lowest term of any server. It holds the result + 1,
+     * or 0 if not yet computed. */
     uint32_t *cleared;
     size_t cleared_capacity;
 };
 
-/* How an event changed one server, the one at server_index. `was` is that
- * server's state before the event. `servers` lists every server's state after
- * the event.
- *
- * States are given as indexes into state_tables.servers. */
+/* How an event changed one server. A server's state is given as an index into
+ * state_tables.servers. */
 struct explore_server_change {
-    const uint32_t *servers;
-    size_t server_index;
-    uint32_t was;
+    const uint32_t *servers; /* every server's state after the event */
+    size_t server_index;     /* the server that changed */
+    uint32_t was;            /* that server's state before the event */
 };
 
-/* Stores the history (past leaders and commits) that the search starts with,
- * and returns its id in `histories`. Pass NULL as initial_history to start with
- * an empty history; only tests pass anything else. */
+/* Adds the search's first history (record of past leaders and commits) to the
+ * table `histories`. Returns the new history's id. Pass NULL as initial_history
+ * to start with an empty history; only tests pass anything else. */
 uint32_t safety_history_initial(struct safety_histories *histories,
                                 struct state_tables *tables,
                                 const struct safety_history *initial_history);
@@ -72,9 +70,8 @@ size_t safety_history_memory(const struct safety_histories *histories);
 /* Checks the safety properties after an event has changed one server, and
  * describes any failure in `violation`.
  *
- * The checks need the history of past leaders and commits. `number` is the id,
- * in `histories`, of the history before the event. Returns the id of the
- * history after the event. */
+ * Also adds the event to the history of past leaders and commits. Pass the old
+ * history's id as `number`. Returns the new history's id. */
 uint32_t safety_history_after(struct safety_histories *histories,
                               struct state_tables *tables, uint32_t number,
                               const struct explore_server_change *change,

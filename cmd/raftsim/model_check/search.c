@@ -223,8 +223,8 @@ void search_run(struct explore_search *search,
             search->depth++;
             level_end = search->state_count;
         }
-        /* The successors of this state need `at` as their parent. They are made
-         * by copying `from`, so set the field once, in `from`. */
+        /* Each successor state starts as a copy of `from`. Setting the parent
+         * here therefore sets it for all successors. */
         from.parent = (uint32_t)at;
         search->violation_state = (uint32_t)at;
         if (!explore_successors(search, &from, visit, search)) {

@@ -25,9 +25,9 @@ struct explore_state {
     /* The messages in flight, as sorted indexes into the table of distinct
      * messages. Unused elements hold EXPLORE_NO_MESSAGE. */
     uint16_t messages[EXPLORE_MAX_IN_FLIGHT];
-    /* The fields from here to `snapshots` count the events of each kind so far,
-     * so that the search can enforce the model's limits. `entries` counts
-     * client writes. */
+    /* Counters of the events so far, by kind. The search stops generating a
+     * kind of event when its counter reaches the limit. `entries` counts the
+     * log entries that clients have submitted. */
     uint8_t entries;
     uint8_t crashes;
     uint8_t duplicates;
@@ -49,32 +49,32 @@ enum explore_event_type {
 struct explore_event {
     enum explore_event_type type;
     size_t server_index; /* for EXPLORE_AT_SERVER: the server that acts */
-    /* Identifies the event. For EXPLORE_DROP, EXPLORE_DUPLICATE or the arrival
-     * of a message, this is the message's index in state_tables.messages. For
-     * any other event, it is a value made by EXPLORE_EVENT(). */
+    /* Which event occurred. If a message was delivered, dropped or duplicated,
+     * this is its index in the table of messages. Other events, such as
+     * timeouts, are encoded by the macro EXPLORE_EVENT(). */
     uint32_t event;
-    /* For EXPLORE_AT_SERVER: the server's state after the event, as an index
-     * into state_tables.servers. */
+    /* If a server handled the event, the id of that server's new state. The id
+     * is an index into the table of all server states seen so far. */
     uint32_t to;
     size_t sent_count;
     /* The messages that the server sends, as indexes into
      * state_tables.messages. */
     const uint16_t *sent;
-    /* A bit mask over the `sent` array above. Bit i is clear if message i was
-     * lost because the network was full, and set otherwise. */
+    /* Bit i is set if message sent[i] entered the network. The number of
+     * messages in flight is limited, and the excess ones are lost. */
     uint32_t kept;
 };
 
 struct explore_search {
     const struct explore_model *model;
     size_t max_bytes;
-    /* If true, states that differ only by swapping server ids count as
-     * different states. Only tests set this. Models with membership changes
-     * always behave as if it were true, because their log entries contain
-     * server ids. */
+    /* The search normally merges states that differ only by swapped server ids.
+     * Tests set this flag to turn that merging off. Merging is always off if
+     * the cluster changes membership, because log entries then contain server
+     * ids. */
     bool no_symmetry;
-    /* The past leaders and commits that the search should assume at its start.
-     * Only tests set this; it is normally NULL. */
+    /* Normally NULL. A test can supply made-up past leaders and commits here.
+     * The model checker's safety checks then treat them as having happened. */
     const struct safety_history *initial_history;
     struct state_tables tables;
     struct safety_histories histories;

@@ -241,8 +241,8 @@ static void disk_fields(struct image *im, struct sim_disk *disk)
  * queues get the same encoding. Messages to the same receiver keep their order,
  * because that order affects behavior.
  *
- * The encoder may be renaming the servers. The sort then uses the receivers'
- * new ids. */
+ * The model checker also encodes states with the server ids swapped, to detect
+ * symmetric states. In that case, the sort uses the swapped ids. */
 static void order_held(const struct image *im, const struct raft_held *held,
                        size_t order[STATE_CODEC_MAX_HELD])
 {
@@ -293,8 +293,8 @@ size_t state_codec_encode_server(const struct decoded_server *server,
         .persisted = server->disk.done};
     struct image im = {
         .mode = WRITE, .to = bytes, .normalization = &normalization};
-    /* Casting away const is safe. The functions below take non-const pointers
-     * because they also decode, but they modify nothing when they encode. */
+    /* Casting away const is safe. The functions below serve for both encoding
+     * and decoding, and they modify the server only when decoding. */
     struct decoded_server *same = (struct decoded_server *)(uintptr_t)server;
     const struct raft_node *node = server->node;
     uint64_t core_bytes = 0;
@@ -316,17 +316,17 @@ size_t state_codec_encode_server(const struct decoded_server *server,
     return im.offset;
 }
 
-/* Returns a new struct raft_node that contains the decoded Raft state `core`.
- * Apart from `core`, only the node's queue of outgoing messages lasts from one
- * event to the next. The caller must decode that queue. */
+/* Wraps the decoded Raft state `core` in a new raft_node, the layer that
+ * connects it to the disk and network. The caller must still decode the node's
+ * queue of outgoing messages. Nothing else in a node lasts from one event to
+ * the next. */
 static struct raft_node *node_around(struct raft *core)
 {
     struct raft_node *node = sim_calloc(1, sizeof(*node));
 
     node->core = core;
-    /* Start with no entries waiting to be applied. The waiting entries are
-     * those from index apply_next through apply_last, and the range from 1
-     * through 0 is empty. */
+    /* No entries are waiting to be applied. That is expressed as apply_next >
+     * apply_last, and the allocation has zeroed apply_last. */
     node->apply_next = 1;
     return node;
 }

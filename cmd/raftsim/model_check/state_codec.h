@@ -20,7 +20,8 @@ enum {
     /* The model checker encodes a log entry's contents as one byte. Values of
      * 16 and above stand for configuration entries. */
     STATE_CODEC_FIRST_CONFIG = 16,
-    /* The size of each chunk when a snapshot is sent in two chunks. */
+    /* Half the size of a snapshot. The model checker can send a snapshot as two
+     * chunks of this size, to test transfers that take several messages. */
     STATE_CODEC_CHUNK_BYTES = EXPLORE_MAX_LOG + 1,
     STATE_CODEC_SNAPSHOT_BYTES = 2 * STATE_CODEC_CHUNK_BYTES
 };
@@ -44,17 +45,17 @@ struct decoded_message {
 struct decoded_server {
     raft_server_id id;
     struct raft_node *node; /* NULL while the server is down */
-    /* The server's disk. After decoding, its pending writes are numbered from
-     * 1. */
+    /* The server's disk. Saving and restoring a server renumbers the disk's
+     * pending writes from 1. */
     struct sim_disk disk;
 };
 
 /* Encodes a message into `bytes`, and returns the encoded length. `bytes` must
  * have room for STATE_CODEC_MAX_BYTES.
  *
- * To rename the servers in the encoding, pass an array of EXPLORE_SERVERS + 1
- * ids as `renamed`. Each server id is then encoded as renamed[id]. Pass NULL to
- * keep the ids. */
+ * `renamed` swaps server ids, which lets the model checker detect symmetric
+ * states. Each id is encoded as renamed[id]. Ids start at 1, so the array needs
+ * EXPLORE_SERVERS + 1 elements. Pass NULL to keep the ids. */
 size_t state_codec_encode_message(const struct raft_message *message,
                                   const raft_server_id *renamed,
                                   uint8_t *bytes);
@@ -69,8 +70,8 @@ void state_codec_decode_message(const uint8_t *bytes, size_t byte_count,
 size_t state_codec_encode_server(const struct decoded_server *server,
                                  const raft_server_id *renamed, uint8_t *bytes);
 /* Decodes a server's whole state from `bytes`. Returns false if the encoded
- * Raft state is invalid. Free the server with state_codec_free_server(). That
- * is safe even if decoding failed, although state_tables.c leaks such a server.
+ * Raft state is invalid. In either case, free the server with
+ * state_codec_free_server().
  *
  * The server's callbacks are left unset; executor_step() sets them. */
 bool state_codec_decode_server(const uint8_t *bytes, size_t byte_count,
@@ -115,8 +116,8 @@ void state_codec_snapshot_state(const struct sim_snapshot *snapshot,
 /* Decodes the cluster configuration in a snapshot into *config. Returns false
  * if the snapshot's checksum is wrong.
  *
- * Snapshots hold a configuration only in models with membership changes. In
- * other models, *config is left unchanged. */
+ * If the cluster's membership is fixed, snapshots hold no configuration, and
+ * *config is left unchanged. */
 bool state_codec_snapshot_config(const struct sim_snapshot *snapshot,
                                  struct raft_config *config);
 
@@ -124,9 +125,9 @@ bool state_codec_snapshot_config(const struct sim_snapshot *snapshot,
  * as one byte. */
 void state_codec_add_entry(struct explore_log *log,
                            const struct raft_entry *entry);
-/* Copies the server's log entries from 1 to `last` into *log, including
- * compacted entries. Those are still available because, in the model checker, a
- * snapshot is a list of all applied entries. */
+/* Copies the server's log entries from 1 to `last` into *log. Compacted entries
+ * are read from the snapshot, which in the model checker is simply a list of
+ * entries. */
 void state_codec_core_log(const struct decoded_server *server, raft_index last,
                           struct explore_log *log);
 

@@ -3,8 +3,8 @@
  * state_codec_entry.c - encodes a log entry's type and data as one byte, to
  * keep the model checker's states small.
  *
- * The value 0 is a no-op, and 1 to 9 are client writes. Values from
- * STATE_CODEC_FIRST_CONFIG up are configurations; see enum part below. */
+ * A no-op is encoded as 0, and a client write as a number from 1 to 9. A
+ * configuration is encoded as STATE_CODEC_FIRST_CONFIG or higher. */
 #include <string.h>
 
 #include "cmd/raftsim/model_check/state_codec_internal.h"
@@ -12,11 +12,12 @@
 
 /* ---- Configurations ------------------------------------------------------ */
 
-/* The part that one server plays in a configuration. A LEARNER is a non-voting
- * member. IN_OLD, IN_NEW and IN_BOTH are voters in C_old, C_new or both.
+/* A server's place in a configuration. It is not a member (ABSENT), a
+ * non-voting member (LEARNER), or a voter in C_old, C_new or both. PARTS is the
+ * number of these cases, five.
  *
- * These five values serve as digits: a configuration is encoded as a base-5
- * number with one digit per server. */
+ * A configuration is encoded as a base-5 number, with one such digit per
+ * server. */
 enum part { ABSENT, LEARNER, IN_OLD, IN_NEW, IN_BOTH, PARTS };
 
 enum { CONFIG_CODES = PARTS * PARTS * PARTS };

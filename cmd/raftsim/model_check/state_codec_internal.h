@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT
  *
  * state_codec_internal.h - the serialization functions that the state_codec*.c
- * files share. Each function either encodes or decodes, depending on the `mode`
- * field of its argument `im`. */
+ * files share. Each function can both encode and decode. Its first argument, a
+ * struct image, holds the buffer and selects the direction. */
 #ifndef RAFTSIM_MODEL_CHECK_STATE_CODEC_INTERNAL_H
 #define RAFTSIM_MODEL_CHECK_STATE_CODEC_INTERNAL_H
 
@@ -14,8 +14,9 @@
  * is in static storage. */
 void state_codec_entry_fields(struct image *im, struct raft_entry *entry);
 
-/* Encodes or decodes a message. A decoded message's entries or snapshot chunk
- * are stored in `owner`. If the message has neither, `owner` may be NULL. */
+/* Encodes or decodes a message. When decoding, `owner` provides the memory for
+ * the message's entries or snapshot chunk. It may be NULL if the message has
+ * neither. */
 void state_codec_message_fields(struct image *im, struct raft_message *message,
                                 struct decoded_message *owner);
 

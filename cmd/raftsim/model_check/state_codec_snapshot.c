@@ -3,13 +3,12 @@
  * state_codec_snapshot.c - encodes the model checker's snapshots, and rebuilds
  * whole logs from them.
  *
- * In the model checker, a snapshot is simply the list of applied entries.
- * Compaction therefore loses no entry, and the safety checks can still examine
- * whole logs.
+ * In the model checker, a snapshot is simply the list of applied entries. The
+ * safety checks can therefore examine whole logs, even after compaction.
  *
- * A snapshot can be sent in two chunks: first the entries' terms, then their
- * contents. If a follower combines chunks of two different snapshots, the
- * checksum reveals the mistake. */
+ * A snapshot's first half holds the entries' terms, and its second half their
+ * contents. The halves can be sent separately. Each snapshot has a checksum, to
+ * catch a follower that joins halves of different snapshots. */
 #include <string.h>
 
 #include "cmd/raftsim/cluster/sim_memory.h"
@@ -26,8 +25,8 @@ uint8_t *state_codec_take_snapshot(const struct explore_log *state,
 
     bytes[0] = (uint8_t)meta->config.index;
     memcpy(bytes + 1, state->terms, EXPLORE_MAX_LOG);
-    /* A configuration with index 0 is the fixed one of a model without
-     * membership changes. The snapshot does not need to include it. */
+    /* Index 0 means that the cluster's membership never changes. The snapshot
+     * then has no need to store the configuration. */
     if (meta->config.index > 0) {
         second[0] = state_codec_encode_config(&meta->config, NULL);
     }
@@ -147,10 +146,12 @@ void state_codec_core_log(const struct decoded_server *server, raft_index last,
     }
 }
 
-/* Start with the entries in the snapshot, and append the later entries of the
- * log on disk. Ignore that log if it conflicts with the snapshot or does not
- * reach the snapshot's last entry. A restarting server would discard such a log
- * too. */
+/* Rebuilds the whole log from a disk. The model checker's snapshots list all
+ * compacted entries, so those come first, followed by the rest of the log on
+ * disk.
+ *
+ * The log on disk is ignored if it conflicts with the snapshot or ends too
+ * early. A restarting server would discard it too. */
 void state_codec_disk_log(const struct sim_disk *disk, struct explore_log *log)
 {
     const struct raft_snapshot *meta = &disk->snapshot.meta;

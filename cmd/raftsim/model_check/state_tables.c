@@ -301,8 +301,7 @@ static struct explore_transition compute(struct state_tables *tables,
     }
     /* Free the server only if the event ran to completion. A failed assertion
      * can leave the server half updated and unsafe to free, so it is leaked on
-     * purpose. A server that failed to decode is leaked too, although freeing
-     * it would be safe. */
+     * purpose. */
     if (completed) {
         state_codec_free_server(&executor->server);
     }

@@ -33,23 +33,25 @@ struct explore_server {
      * checker keeps compacted entries too. */
     uint16_t log;
     uint16_t disk_log;
-    /* The server's log up to commit_index, as an index into the table of
-     * distinct logs. */
+    /* The committed part of the server's log. Each distinct list of entries is
+     * stored once, in state_tables.logs, and this is the list's id. */
     uint16_t committed;
     uint8_t term; /* current term, or the term on disk if the server is down */
     uint8_t disk_term;
     uint8_t role; /* an enum raft_role, or EXPLORE_DOWN */
     uint8_t write_count;
-    /* The number of entries in the server's oldest pending disk write, or 0 if
-     * that write is not an append. A crash may save only the first few of them
-     * (a torn write). */
+    /* The number of entries at risk of a torn write, in which a crash saves
+     * only the first few. This is the size of the oldest pending disk write, or
+     * 0 if that write is not an append. */
     uint8_t torn_entries;
-    /* The number of pending disk writes of currentTerm and votedFor. The search
-     * tries a crash for each number of these writes that could survive. */
+    /* The number of pending disk writes of currentTerm and votedFor. If it is
+     * 2, the search tries crashes in which 0, 1 or 2 of them survive. */
     uint8_t torn_states;
     /* True if entries were applied since the last snapshot. */
     bool can_snapshot;
-    bool can_publish; /* true if a snapshot is ready to be made durable */
+    /* True if a snapshot is fully written, but still has to be published (made
+     * durable) in a separate event. */
+    bool can_publish;
 };
 
 enum { EXPLORE_DOWN = 3 };
@@ -62,7 +64,8 @@ struct explore_message {
 /* What happens when one event occurs at a server in a given state: the server's
  * next state, the messages that it sends, and any violation. */
 struct explore_transition {
-    /* The server's next state, as an index into state_tables.servers. */
+    /* The state that the event takes the server to, as an index into
+     * state_tables.servers. */
     uint32_t to;
     /* The messages that the server sends in response to the event. They are
      * stored in the array state_tables.sent, starting at this index. */
@@ -74,11 +77,8 @@ struct explore_transition {
 };
 
 /* Encodes an event at a server, such as a timeout or a crash, as a 32-bit
- * number.
- *
- * The arrival of a message does not use this macro: its number is simply the
- * message's index in state_tables.messages. The macro sets the top bit to keep
- * the two kinds of number apart. */
+ * number with the top bit set. Numbers without that bit are reserved for
+ * message arrivals: they are indexes into state_tables.messages. */
 #define EXPLORE_EVENT(type, argument) \
     (0x80000000u | (uint32_t)(type) << 16 | (uint32_t)(argument))
 #define EXPLORE_CRASH(entries, states) \
@@ -97,20 +97,19 @@ struct state_tables {
     size_t message_capacity;
     struct intern logs;
     struct intern texts; /* descriptions of violations */
-    /* The cache of how servers react to events. transition_keys assigns a
-     * number to each (server state, event) pair. That number is the index of
-     * the cached reaction in `transitions`. */
+    /* A cache of what each event does to a server. Look up the pair (server
+     * state, event) in transition_keys to get an index. The cached result is
+     * transitions[index]. */
     struct intern transition_keys;
     struct explore_transition *transitions;
     size_t transition_capacity;
-    /* Storage for the outgoing messages of all cached transitions. Each
-     * transition uses a consecutive range of this array. Each element is an
-     * index into `messages`. */
+    /* The ids of the messages that servers sent, for all cached events. The
+     * messages of one event are adjacent. An id is an index into `messages`. */
     uint16_t *sent;
     size_t sent_count;
     size_t sent_capacity;
-    /* Tests set this to run every event again instead of using its cached
-     * result. */
+    /* If true, the Raft code handles every event anew, even if the outcome is
+     * already in `transitions`. Only tests use this flag. */
     bool no_cache;
 };
 
@@ -120,8 +119,8 @@ void state_tables_free(struct state_tables *tables);
 /* Returns roughly how many bytes the tables have allocated. */
 size_t state_tables_memory(const struct state_tables *tables);
 
-/* Creates and starts a new server with this id, and returns the index of its
- * state in tables->servers. */
+/* Computes the state of server `id` just after its first start. Adds that state
+ * to the array tables->servers, and returns its index there. */
 uint32_t state_tables_initial_server(struct state_tables *tables,
                                      raft_server_id id);
 
@@ -146,7 +145,8 @@ uint16_t state_tables_log_number(struct state_tables *tables,
 void state_tables_message(const struct state_tables *tables, uint32_t number,
                           struct decoded_message *message);
 /* Copies the description of a safety violation into `text`. `violation` is the
- * `violation` field of a struct explore_transition, and must not be 0. */
+ * description's id, as stored in a struct explore_transition. It must not be 0,
+ * which means "no violation". */
 void state_tables_violation_text(const struct state_tables *tables,
                                  uint16_t violation,
                                  char text[EXPLORE_VIOLATION_BYTES]);

@@ -47,10 +47,11 @@ static size_t bit_count(uint32_t bits)
     return count;
 }
 
-/* Generates the successor states that result from sending an event's outgoing
- * messages. If all the messages fit in the network, there is one successor.
- * Otherwise the excess messages are lost, and there is one successor for each
- * choice of which to lose. */
+/* Generates the successor states in which an event's outgoing messages are in
+ * flight. Normally there is one such state.
+ *
+ * The model checker limits the number of messages in flight, and any excess is
+ * lost. There is then one successor for each choice of messages to lose. */
 static bool send_all_ways(const struct visit *visit,
                           struct explore_event *event,
                           const struct explore_state *next)
@@ -141,8 +142,8 @@ static bool client_read(const struct visit *visit, size_t server_index)
 }
 
 /* Generates the successor state in which the leader starts a membership change.
- * If the leader rejects the change, there is no successor. The change does not
- * count as used, so it can still happen in a later state. */
+ * If the leader rejects the change, there is no successor, and the search tries
+ * the same change again in later states. */
 static bool change(const struct visit *visit, size_t server_index,
                    uint8_t members)
 {
@@ -179,9 +180,9 @@ static bool heartbeat(const struct visit *visit, size_t server_index)
 
 /* Generates a successor state for every way in which the server can crash.
  *
- * A crash can leave an append half-written. Only the oldest pending write is
- * tried that way. A newer write gets its turn in another state, where the
- * writes before it have completed. */
+ * A crash can leave an append half-written. It is enough to try this for the
+ * oldest pending write. Each newer write becomes the oldest in some later
+ * state, and is tried there. */
 static bool crash(const struct visit *visit, size_t server_index)
 {
     const struct explore_server server =

@@ -40,9 +40,10 @@ static void apply(struct chaos *chaos)
 
 /* ---- The run ------------------------------------------------------------- */
 
-/* Tests one alternative of a weighted random choice. Returns true if the random
- * number *drawn is below `share`, the alternative's weight. Otherwise subtracts
- * `share` from *drawn, so that the next alternative can be tested. */
+/* Helps to make a weighted random choice. Draw a number below the sum of all
+ * weights. Then call this function with each alternative's weight (`share`)
+ * until it returns true. For example, with weights 3 and 7, the numbers 0 to 2
+ * pick the first alternative, and 3 to 9 the second. */
 static bool falls_in_share(uint64_t *drawn, uint64_t share)
 {
     if (*drawn < share) {

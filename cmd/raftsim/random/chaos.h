@@ -99,11 +99,14 @@ void chaos_add_totals(struct chaos_totals *totals,
  * Raft rule (raft/rules.h) did and did not apply. */
 void chaos_print_totals(const struct chaos_totals *totals, FILE *out);
 
-/* Returns how many cases the random runs failed to cover, and prints each one
- * unless `out` is NULL. Every kind of event should occur. Every Raft rule
- * should apply at least once. A rule of kind RAFT_GUARD should also find its
- * condition false at least once. Rule LE_1 is exempt, because it handles a disk
- * fault that random runs never inject. */
+/* Returns the number of coverage gaps in the random simulations, and prints
+ * each gap unless `out` is NULL. A gap is one of these:
+ * - A kind of event that never occurred.
+ * - A Raft rule (raft/rules.h) that never applied.
+ * - A conditional rule whose condition was never false.
+ *
+ * The rule for a disk that loses acknowledged entries (LE_1) is exempt, because
+ * that fault is never injected. */
 unsigned chaos_count_missing(const struct chaos_totals *totals, FILE *out);
 
 /* How a run failed. */
@@ -125,16 +128,17 @@ struct chaos_verdict {
     char failure[CHAOS_FAILURE_BYTES]; /* one-line description of the failure */
 };
 
-/* The values of the --up-to flag, which limits the Raft features that a random
- * run uses. Each value allows fewer features than the one before it. */
+/* The values of the --up-to flag, which limits the Raft features that a
+ * randomized simulation uses. They are ordered from most features to fewest, so
+ * a higher value is more restrictive. */
 enum chaos_level {
     UP_TO_ALL = 0,
-    /* All features except PreVote, CheckQuorum, leases and leadership
-     * transfers. */
+    /* Simulate elections, log replication, snapshots and membership changes.
+     * Leave out PreVote, CheckQuorum, leases and leadership transfers. */
     UP_TO_MEMBERS,
     /* Elections, log replication and snapshots, but no membership changes. */
     UP_TO_SNAPSHOTS,
-    UP_TO_LOGS /* Only elections and log replication. */
+    UP_TO_LOGS /* Simulate only elections and log replication. */
 };
 
 /* Returns the name of a set of Raft features, such as "snapshots", as the user

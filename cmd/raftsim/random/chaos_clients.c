@@ -3,13 +3,13 @@
  * chaos_clients.c - the simulated clients that write and read during a random
  * run.
  *
- * A client retries a write if it times out or its server stops. The first
- * attempt may still take effect, so each attempt writes a different value. For
- * example, "17.2" is the second attempt at write 17.
+ * A client retries a write if it times out or its server stops. Both attempts
+ * may then take effect. The linearizability checker must tell them apart, so
+ * each attempt writes its own value. For example, "17.2" is the second attempt
+ * at write 17.
  *
- * Some clients use a session, so that servers can detect duplicates (section
- * 8). Their retries repeat the same value, and must take effect at most
- * once. */
+ * Clients with a session (section 8) are the exception. They retry with the
+ * same value, and the servers must apply it at most once. */
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -42,7 +42,8 @@ static uint64_t session_of(const struct chaos *chaos,
 }
 
 /* Builds the client's next command: a write, a retry, or a request to open a
- * session. The text of a write, such as "k1=17.2", is stored in `pair`. */
+ * session. `pair` is a buffer that receives the write as "key=value". For
+ * example, "k1=17.2" is the second attempt at write 17, to key k1. */
 static struct sim_put next_command(struct chaos *chaos,
                                    struct chaos_client *client,
                                    char pair[MAX_PAIR_BYTES])
@@ -74,10 +75,9 @@ static struct sim_put next_command(struct chaos *chaos,
 
 /* Makes the client retry after an attempt to write has definitely failed.
  *
- * Without a session, each attempt is a separate write, so the linearizability
- * checker is told that this one must never take effect. With a session, all
- * attempts count as one write. That write is not marked as failed, because an
- * earlier attempt may have succeeded. */
+ * Also tells the linearizability checker that no read may return the failed
+ * value. That step is skipped for a client with a session. All its attempts
+ * carry the same value, and an earlier one may have succeeded. */
 static void try_again(struct chaos *chaos, struct chaos_client *client)
 {
     if (session_of(chaos, client) == 0) {
@@ -111,9 +111,9 @@ static void check_already_applied(struct chaos *chaos,
                                   struct chaos_client *client);
 
 /* Collects one write from each client in `clients`, and sends the writes to the
- * server as one batch. Returns true if the server accepted the batch. If the
- * server crashes meanwhile, the crash callback, chaos_on_event(), makes the
- * clients retry. */
+ * server as one batch. Returns true if the server accepted the batch. If
+ * handling the batch stops the server, chaos_on_event() makes the clients
+ * retry. */
 static bool write_batch(struct chaos *chaos, size_t server_index,
                         struct chaos_client *clients[], size_t count,
                         raft_index *first_index)
@@ -215,10 +215,11 @@ static void answer(struct chaos *chaos, struct chaos_client *client,
     }
 }
 
-/* Gives the client its result if the server applied the write during the call
- * that submitted it. Normally chaos_on_event() delivers results, and finds the
- * client by the write's log index. But that index is unknown until the
- * submitting call returns. */
+/* Gives the client its result if its new write has already been applied.
+ *
+ * A server can apply a write before the call that submits it returns.
+ * chaos_on_event(), which normally delivers results, misses such a write,
+ * because the client does not know its log index yet. */
 static void check_already_applied(struct chaos *chaos,
                                   struct chaos_client *client)
 {
@@ -251,8 +252,8 @@ void chaos_on_event(void *self, const struct sim_event *event)
     struct chaos *chaos = self;
 
     if (event->what == SIM_SENT || event->what == SIM_STEPPED) {
-        /* The server only sent a message or handled an input. No client is
-         * waiting for either event. */
+        /* These events cannot end a client's wait. Only an applied entry, an
+         * installed snapshot or a stopped server can. */
         return;
     }
     if (event->what == SIM_INSTALLED) {
@@ -282,8 +283,8 @@ void chaos_on_event(void *self, const struct sim_event *event)
 
 /* ---- Reading ------------------------------------------------------------- */
 
-/* Converts a stored value to an integer for the linearizability checker. A
- * value such as "17.2" means write 17, attempt 2. */
+/* Converts a stored value to an integer for the linearizability checker. For
+ * example, "17.2" (write 17, attempt 2) becomes 17 * 256 + 2. */
 static uint64_t value_of(const char *text)
 {
     char *end;
@@ -316,9 +317,9 @@ void chaos_on_read_answered(void *self, size_t server_index,
     struct chaos_read *read = &chaos->reads[answer->read_id % CHAOS_READS];
 
     if (read->read_id != answer->read_id) {
-        /* Only the most recent reads are remembered, and a newer read has taken
-         * this one's place in chaos->reads. The result therefore cannot be
-         * checked. */
+        /* This answer is for an old read, whose record in chaos->reads has been
+         * overwritten. Without the record, the answer cannot be checked for
+         * staleness. */
         return;
     }
     read->read_id = 0;

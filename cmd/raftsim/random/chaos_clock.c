@@ -99,9 +99,9 @@ void chaos_repair(struct chaos *chaos, size_t server_index)
     struct chaos_server *server = &chaos->servers[server_index];
 
     if (chaos->driver.cluster->servers[server_index].disk.fails) {
-        /* A repaired server must keep running, but an injected disk failure is
-         * still pending and would stop it at its next write. A crash clears the
-         * pending failure, so crash the server now and restart it below. */
+        /* The server's next disk write is set to fail, but the server should be
+         * free of faults from now on. A crash cancels that failure, so crash
+         * the server here and restart it below. */
         driver_crash(&chaos->driver, server_index, NULL);
     }
     driver_disk_immediate(&chaos->driver, server_index);

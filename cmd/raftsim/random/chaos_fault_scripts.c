@@ -76,14 +76,14 @@ static bool take_snapshot(struct chaos *chaos, size_t server_index)
     return true;
 }
 
-/* ---- Script: a snapshot overtakes delayed AppendEntries ------------------ */
+/* ---- Fault sequence: a snapshot overtakes delayed AppendEntries ---------- */
 
-/* Starts a sequence of faults that tests rule 6 of Figure 13, which applies if
- * a follower's log already has the snapshot's last entry.
- *
- * First, AppendEntries to one follower are delayed until the leader has sent
- * that follower a snapshot. Then the delayed entries are delivered. So the
- * follower has the entries by the time it finishes storing the snapshot. */
+/* Starts a sequence of faults that makes a follower install a snapshot of
+ * entries that it already has (Figure 13, rule 6):
+ * 1. Delay the AppendEntries to one follower.
+ * 2. Wait until the leader has sent that follower a snapshot instead.
+ * 3. Deliver the delayed entries.
+ * 4. Let the follower finish storing the snapshot. */
 static void start_snapshot_race(struct chaos *chaos, size_t leader)
 {
     const size_t other = pick_other(chaos, leader);
@@ -145,7 +145,7 @@ static bool step_snapshot_race(struct chaos *chaos)
     return true;
 }
 
-/* ---- Script: a partitioned leader changes the membership ----------------- */
+/* ---- Fault sequence: a partitioned leader changes the membership --------- */
 
 /* Tests that installing a snapshot discards a stale configuration (Figure 13,
  * rules 7 and 8). The leader appends a configuration entry, and is partitioned
@@ -165,9 +165,8 @@ static void start_isolated_change(struct chaos *chaos, size_t leader)
     chaos->fault_script.index =
         raft_node_config(cluster->servers[leader].node)->index;
     if (chaos->fault_script.index <= status.commit_index) {
-        /* The script needs to partition the leader while the new configuration
-         * is uncommitted. The configuration is already committed, so give
-         * up. */
+        /* Too late: the new configuration is already committed. The aim was to
+         * partition the leader before that happened, so give up. */
         end_script(chaos);
         return;
     }
@@ -194,15 +193,16 @@ static bool step_isolated_change(struct chaos *chaos)
     return true;
 }
 
-/* ---- Script: a leadership transfer message arrives too late -------------- */
+/* ---- Fault sequence: an abandoned leadership transfer takes effect ------- */
 
-/* Starts a sequence of faults that tries to get a stale read from a leader
- * after a failed leadership transfer (Raft dissertation, section 6.4).
+/* Starts a sequence of faults that tests for stale reads after a failed
+ * leadership transfer (Raft dissertation, section 6.4):
+ * 1. The leader sends TimeoutNow, which tells a follower to start an election.
+ * 2. That message is delayed until the leader has abandoned the transfer.
+ * 3. The follower is elected, without the old leader's knowledge.
  *
- * The leader sends TimeoutNow, which tells a follower to start an election. The
- * script delays that message until the leader has abandoned the transfer. The
- * follower is then elected without the old leader's knowledge. If the old
- * leader still trusted its read lease, it would serve stale data. */
+ * If the old leader still trusted its read lease, it would now serve stale
+ * data. */
 static void start_late_transfer(struct chaos *chaos, size_t leader)
 {
     const size_t other = pick_other(chaos, leader);
@@ -238,14 +238,16 @@ static bool step_late_transfer(struct chaos *chaos)
     return true;
 }
 
-/* ---- Script: a leader is replaced while it holds a read lease ------------ */
+/* ---- Fault sequence: a deposed leader is asked to serve reads ------------ */
 
-/* Starts a sequence of faults that checks that delayed AppendEntries responses
- * do not renew a deposed leader's read lease.
+/* Starts a sequence of faults that tests leader leases. A lease lets a leader
+ * serve reads without contacting its followers, and their replies renew it.
+ * Replies that arrive very late must not.
  *
- * First, the script delays messages to the leader and cuts the leader's
- * outgoing links. Next, it waits for a new leader to commit a write. Finally,
- * it sends the old leader a read, the delayed responses, and another read.
+ * 1. Delay the messages to the leader, and cut its outgoing links.
+ * 2. Wait for a new leader to commit a write.
+ * 3. Send the old leader a read, the delayed replies, and another read.
+ *
  * Neither read may return stale data. */
 static void start_lease(struct chaos *chaos, size_t leader)
 {
@@ -257,10 +259,10 @@ static void start_lease(struct chaos *chaos, size_t leader)
     }
 }
 
-/* Cuts the leader's outgoing links. Half of the time, also restarts a follower,
- * to check that the follower cannot be elected while the leader's lease is
- * still valid. In runs that stress-test leases, a restart picks a new election
- * timeout, which may be shorter. */
+/* Cuts the leader's outgoing links. Half of the time, also restarts a follower.
+ * The follower forgets when it last heard from the leader, and may get a
+ * shorter election timeout. Even so, it must not be elected before the leader's
+ * read lease expires. */
 static void mute_leader(struct chaos *chaos)
 {
     struct chaos_fault_script *fault_script = &chaos->fault_script;

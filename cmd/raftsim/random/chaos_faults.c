@@ -12,8 +12,8 @@ static uint32_t some_ticks(struct chaos *chaos)
 
 /* ---- Servers ------------------------------------------------------------- */
 
-/* Returns true if any of the disk's pending writes survives the crash that
- * `torn` describes. */
+/* Returns true if at least one pending write would survive a crash. `torn` says
+ * how many writes of each kind still reach the disk. */
 static bool keeps_some(const struct sim_disk *disk,
                        const struct sim_torn_write *torn)
 {
@@ -188,12 +188,12 @@ static bool writes_config(const struct cluster_server *server)
     return false;
 }
 
-/* Crashes one server: by default, the one at server_index.
+/* Crashes a server that is receiving a snapshot or writing a configuration
+ * entry. Random crashes would rarely hit those brief moments. The server
+ * usually restarts at once, so that snapshot chunks still in flight can reach
+ * it.
  *
- * Prefers a server that is receiving a snapshot or writing a configuration
- * entry, because random crashes would rarely hit those brief moments. Such a
- * server is usually restarted at once, so that the rest of an interrupted
- * snapshot can still reach it. */
+ * If there is no such server, crashes the one at server_index. */
 static void crash_some_server(struct chaos *chaos, size_t server_index)
 {
     const struct cluster_server *servers = chaos->driver.cluster->servers;
@@ -251,9 +251,10 @@ void chaos_fault(struct chaos *chaos)
     }
     const uint64_t kind = kinds + sim_random_below(&chaos->random, 15 - kinds);
 
-    /* The chosen fault may need a Raft feature, such as snapshots, that the
-     * user has turned off with --up-to. In that case, inject a simple fault
-     * instead: a crash, a pause or a disk fault. */
+    /* Some faults need a Raft feature that this run may exclude. Kinds 3 and 4
+     * need membership changes, 5 to 8 need leadership transfers, and 9 and 10
+     * need snapshots. If the feature is excluded, inject a crash, a pause or a
+     * disk fault instead. */
     if ((kind >= 3 && kind <= 4 && chaos->plan->up_to > UP_TO_MEMBERS) ||
         (kind >= 5 && kind <= 8 && chaos->plan->up_to > UP_TO_ALL) ||
         (kind >= 9 && kind <= 10 && chaos->plan->up_to > UP_TO_SNAPSHOTS)) {

@@ -54,9 +54,9 @@ struct chaos_read {
     uint64_t read_id;
     enum raft_read_level level;
     unsigned key;
-    /* The highest log index that any client had observed when this read
-     * started. The server must have applied at least this index when it
-     * answers. */
+    /* The highest log index reflected in any reply to a client at the time this
+     * read was issued. The read is stale if the server answers before applying
+     * that index. */
     raft_index issued;
     /* The number by which the linearizability checker knows this read. */
     size_t operation;
@@ -81,58 +81,63 @@ struct chaos_profile {
     bool manual_disks;
     bool manual_apply;
     bool clocks_differ;
-    /* True if the run includes network partitions. Some runs have none, in
-     * order to test very late messages. A partition would usually drop such a
-     * message before it arrived. */
+    /* True if the run includes network partitions. Partitions tend to drop
+     * long-delayed messages, so some runs go without them to let those messages
+     * arrive. */
     bool cuts;
     bool bootstrap_on_first_only;
     /* If true, successive membership changes resize the cluster to 1, 3, 5 and
      * 2 members, and then repeat. If false, they choose random members. */
     bool vary_cluster_size;
     /* True if this run stress-tests leader leases, which let a leader serve
-     * reads without contacting a majority. Each server then gets its own range
-     * of election timeouts. */
+     * reads without contacting a majority. The servers then get very different
+     * election timeouts, to provoke an election before a lease expires. */
     bool leases;
 };
 
 /* A message whose delivery is delayed. */
 struct chaos_delayed_message {
     uint64_t number;
-    uint64_t until; /* the value of chaos->clock at which the delay ends */
+    /* The message is held back until chaos->clock reaches this value. */
+    uint64_t until;
 };
 
 /* The fault scripts: fixed sequences of faults, implemented in
  * chaos_fault_scripts.c. */
 enum fault_script_kind {
     FAULT_SCRIPT_NONE = 0,
-    /* A snapshot reaches a follower before the entries that it covers. */
+    /* Delay a follower's AppendEntries, so that they arrive while it is storing
+     * a snapshot of the same entries. */
     FAULT_SCRIPT_SNAPSHOT_RACE,
     /* A partitioned leader starts a membership change. */
     FAULT_SCRIPT_ISOLATED_CHANGE,
-    /* A leadership transfer succeeds after the leader has abandoned it. */
+    /* Delay the message that hands leadership to a follower, until the leader
+     * has given up on the transfer. */
     FAULT_SCRIPT_LATE_TRANSFER,
-    /* A leader is replaced while it may still hold a lease. */
+    /* Cut off the leader until it is replaced. Then test whether it still
+     * serves reads on its own authority (its lease). */
     FAULT_SCRIPT_LEASE
 };
 
 struct chaos_fault_script {
     enum fault_script_kind kind;
     size_t leader;
-    /* The index of the second server in the script. For
-     * FAULT_SCRIPT_SNAPSHOT_RACE, it is the follower that gets the snapshot.
-     * For FAULT_SCRIPT_LATE_TRANSFER, it is the target of the transfer. For
-     * FAULT_SCRIPT_LEASE, it is the new leader. */
+    /* The index of the other server that the faults involve, besides the
+     * leader. Depending on `kind`, it receives a snapshot, receives the
+     * leadership transfer, or replaces the leader. */
     size_t other;
-    /* The script waits until a new leader's last_applied has reached this
-     * index. For FAULT_SCRIPT_LEASE, it is the index of the new leader's write.
-     * For FAULT_SCRIPT_ISOLATED_CHANGE, it is the index at which the old leader
-     * appended its configuration. */
+    /* Some fault sequences cut off the leader, and then wait until its
+     * successor has applied this log index. In FAULT_SCRIPT_LEASE, the index is
+     * that of a write sent to the successor. In FAULT_SCRIPT_ISOLATED_CHANGE,
+     * it is that of the old leader's uncommitted configuration. */
     raft_index index;
     bool leader_is_muted; /* True once the leader's outgoing links are cut. */
-    /* For FAULT_SCRIPT_SNAPSHOT_RACE: true once the script has made the leader
-     * take a snapshot. */
+    /* True once the leader has been made to take a snapshot, which it will send
+     * to the lagging follower. */
     bool has_snapshot;
-    /* True once this sequence of faults has stopped delaying messages. */
+    /* True once the lagging follower has received the snapshot. The
+     * AppendEntries that were held back to make it lag may then be
+     * delivered. */
     bool is_released;
     /* The deadline of this sequence of faults, as a value of chaos->clock. An
      * unfinished sequence is abandoned then. */
@@ -146,7 +151,8 @@ struct chaos_server {
     uint32_t slow_ticks;   /* ticks until the slow disk recovers */
     /* The speed of the server's clock, as a percentage of the correct speed. */
     uint32_t percent;
-    /* Progress towards the server's next tick, in hundredths of a tick. */
+    /* Progress towards the server's next tick, in hundredths of a tick. A clock
+     * that runs fast or slow advances by fractions of a tick. */
     uint32_t clock_remainder;
 };
 
@@ -229,16 +235,17 @@ void chaos_change_membership(struct chaos *chaos);
  * the server rejects the change. */
 bool chaos_change_membership_at(struct chaos *chaos, size_t server_index);
 
-/* Lets a random server take a snapshot, or make a pending snapshot durable. */
+/* Performs one step of snapshotting on a random server. The server either takes
+ * a new snapshot, or makes an already written one durable. */
 void chaos_snapshot(struct chaos *chaos);
 
 /* Called by the simulated cluster when a membership change ends. Counts the
  * outcome in the run's statistics. */
 void chaos_on_change_ended(void *self, size_t server_index, uint64_t change_id,
                            enum raft_change_outcome outcome);
-/* Returns true if the set `servers` is a majority in every server's latest
- * configuration. During a membership change, those configurations can
- * differ. */
+/* Returns true if the given servers form a majority. During a membership
+ * change, several configurations can be in use at once, and the result must
+ * hold for each. */
 bool chaos_is_quorum(const struct chaos *chaos, driver_server_set servers);
 /* Returns true if the leader has a membership change in progress. */
 bool chaos_is_changing(const struct chaos *chaos, size_t leader);
@@ -247,8 +254,8 @@ bool chaos_is_changing(const struct chaos *chaos, size_t leader);
 bool chaos_is_member_of(const struct chaos *chaos, size_t leader,
                         size_t server_index);
 /* Returns true if a removed server could keep deposing leaders by requesting
- * votes (section 6). That is possible if this run changes membership, and
- * enables neither PreVote nor another defense. */
+ * votes (section 6). That can happen if the simulation changes membership,
+ * unless an option such as PreVote prevents it. */
 bool chaos_may_be_disrupted(const struct chaos *chaos);
 
 /* Does one of three things at random: injects a single fault, starts a scripted
@@ -281,13 +288,14 @@ void chaos_start_fault_script(struct chaos *chaos, enum fault_script_kind kind);
  * and a step is due. Returns true if the step produced an event. The caller
  * then skips choosing a random event this time. */
 bool chaos_step_fault_script(struct chaos *chaos);
-/* Returns true if a scripted fault sequence is in progress and is delaying this
- * message. */
+/* Returns true if this message must not be delivered yet. The fixed fault
+ * sequences in chaos_fault_scripts.c hold back certain messages to provoke
+ * races. */
 bool chaos_is_held(const struct chaos *chaos,
                    const struct raft_message *message);
 
-/* Returns the number of messages that the scripted fault sequence in progress
- * is delaying. */
+/* Returns the number of messages in flight for which chaos_is_held() is
+ * true. */
 size_t chaos_count_held(const struct chaos *chaos);
 
 /* Advances time by one tick for all servers, and ends the crashes, pauses and

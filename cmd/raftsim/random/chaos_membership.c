@@ -6,9 +6,9 @@
 
 /* ---- Starting membership changes and snapshots --------------------------- */
 
-/* Chooses random members for the next membership change. Successive changes
- * give the cluster 1, 3, 5 and 2 members, and then repeat. The current leader
- * is left out if there are enough other servers. */
+/* Chooses the members for the next membership change. Their number cycles
+ * through 1, 3, 5 and 2, and the servers are picked at random. The current
+ * leader is left out if possible, so that it has to remove itself. */
 static driver_server_set draw_next_size(struct chaos *chaos, size_t leader)
 {
     static const size_t sizes[] = {1, 3, 5, 2};
@@ -143,10 +143,12 @@ static bool has_majority(const struct raft_config *config,
     return voters == 0 || present > voters / 2;
 }
 
-/* Returns true if the set `servers` might lose its majority when the
- * configuration's non-voting members (learners) become voters. To be safe, this
- * is assumed whenever there is a learner and some member is outside
- * `servers`. */
+/* `servers` is a group that is meant to form a majority by itself. Returns true
+ * if it might stop being one when the non-voting members (learners) become
+ * voters.
+ *
+ * The test is cautious. It returns true whenever `config` has a learner, unless
+ * the group includes every member. */
 static bool has_learners_to_come(const struct raft_config *config,
                                  driver_server_set servers)
 {
@@ -162,10 +164,10 @@ static bool has_learners_to_come(const struct raft_config *config,
     return has_learner && !has_all;
 }
 
-/* Returns true if `servers` can elect a leader and commit entries on their own.
- * Servers may disagree about the latest configuration, and the next leader
- * could use any of their versions. So `servers` must be a majority in each
- * version. */
+/* Returns true if the group `servers` can elect a leader and commit entries by
+ * itself. During a membership change, different logs can end in different
+ * configurations. The next leader could use any of them, so the group must be a
+ * majority in all. */
 bool chaos_is_quorum(const struct chaos *chaos, driver_server_set servers)
 {
     for (size_t i = 0; i < chaos->settings.server_count; i++) {
@@ -198,9 +200,10 @@ bool chaos_is_member_of(const struct chaos *chaos, size_t leader,
 }
 
 /* Returns true if a removed server could keep deposing leaders by requesting
- * votes (section 6). PreVote prevents that. So does the combination of two
- * options: `stickiness` makes followers ignore vote requests while a leader is
- * active, and check_quorum makes the leader ignore them too. */
+ * votes (section 6). There are two defenses, and either is enough:
+ * - PreVote.
+ * - Ignoring vote requests while a leader is active. This takes two options:
+ *   `stickiness` for followers, and check_quorum for the leader. */
 bool chaos_may_be_disrupted(const struct chaos *chaos)
 {
     const struct raft_options *options = &chaos->settings.options;

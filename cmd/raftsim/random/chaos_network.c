@@ -27,8 +27,8 @@ static bool becomes_late(struct chaos *chaos, size_t position)
         !sim_random_chance(&chaos->random, chaos->profile.long_delay)) {
         return false;
     }
-    /* Choose an upper limit for the delay: usually 2 election timeouts, but
-     * sometimes 30. The actual delay is random, up to that limit. */
+    /* Choose how long to delay this message. The delay is random: usually up to
+     * 2 election timeouts, but sometimes up to 30. */
     const uint64_t timeouts = sim_random_chance(&chaos->random, 600) ? 2 : 30;
     const uint64_t ticks =
         1 + sim_random_below(&chaos->random,

@@ -88,8 +88,8 @@ static void draw_members(struct chaos *chaos)
         coin(random) ? 0 : 1 + (uint32_t)sim_random_below(random, max_rounds);
 }
 
-/* In one run out of ten, makes membership changes frequent, and makes them
- * resize the cluster to 1, 3, 5 and 2 members in turn. */
+/* Gives one simulation in ten frequent membership changes, in which the
+ * cluster's size cycles through 1, 3, 5 and 2. */
 static void draw_size_cycle(struct chaos *chaos)
 {
     struct chaos_profile *p = &chaos->profile;
@@ -119,9 +119,8 @@ struct cluster_timeouts chaos_choose_timeouts(struct chaos *chaos)
  * the chance is one in four. In such a run, each server gets its own election
  * timeout range, which changes at every restart.
  *
- * These choices use a separate random generator, so they do not affect any
- * other run's random numbers. That matters because docs/mutants.md cites runs
- * by their seeds. */
+ * Use only chaos->lease_random here. Drawing from the main generator would
+ * change what every seed does, and docs/mutants.md cites specific seeds. */
 static void draw_leases(struct chaos *chaos)
 {
     struct cluster_settings *s = &chaos->settings;
@@ -135,9 +134,9 @@ static void draw_leases(struct chaos *chaos)
     }
     s->options.max_promise_ticks =
         5 + (uint32_t)sim_random_below(&chaos->lease_random, 10);
-    /* Usually turn off CheckQuorum, which makes a leader step down when it
-     * loses contact with a majority. This run looks for stale reads, and those
-     * need an old leader that stays in office after a new one is elected. */
+    /* A stale read needs an old leader that stays in office after a new one is
+     * elected. CheckQuorum would make that leader step down, so turn it off
+     * three times out of four. */
     s->options.check_quorum =
         s->options.check_quorum && sim_random_chance(&chaos->lease_random, 250);
     s->election_ticks_max = 2 * LONGEST_MIN_TIMEOUT;

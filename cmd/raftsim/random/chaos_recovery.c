@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT
  *
- * chaos_recovery.c - the final phase of a random run. Ends the faults, first
- * for a majority and then for all servers, and checks liveness, durability and
- * linearizability. */
+ * chaos_recovery.c - the final phase of a randomized simulation. First repairs
+ * a majority of the servers, and then the rest. Checks that the cluster
+ * recovers each time. Finally checks durability and linearizability. */
 #include <stdarg.h>
 #include <stdio.h>
 
@@ -148,12 +148,12 @@ static bool all_agree(const struct chaos *chaos, driver_server_set members,
     return true;
 }
 
-/* Runs the cluster for at most `timeouts` election timeouts. Returns true if
- * `members` elect a leader and reach identical states.
+/* Returns true if `members` elect a leader and reach identical states in time.
+ * `timeouts` is the time limit, counted in election timeouts.
  *
- * Sends each new leader one client write, in case this run has turned off the
- * no-op entry. Without an entry from its own term, a leader could not commit
- * entries from earlier terms. */
+ * A leader can commit old entries only by committing one from its own term. The
+ * no-op entry may be turned off, so this function sends each new leader a
+ * client write. */
 static bool recovers_within(struct chaos *chaos, driver_server_set members,
                             uint64_t timeouts)
 {
@@ -269,9 +269,9 @@ static driver_server_set draw_majority(struct chaos *chaos)
     return members;
 }
 
-/* Disconnects one server from the majority `members`, so that the majority has
- * to recover without it. The server is either crashed, or its links to and from
- * `members` are cut. */
+/* Keeps a server outside the majority `members` from helping that majority
+ * recover. Either crashes the server, or cuts its links to and from
+ * `members`. */
 static void shut_out(struct chaos *chaos, size_t server_index,
                      driver_server_set members)
 {
@@ -335,11 +335,12 @@ static bool find_followers(const struct chaos *chaos, driver_server_set all,
 }
 
 /* Checks that a follower with a bad connection cannot depose the leader.
- * Follower A is cut off from every server except follower B. A then times out
- * and asks B for a vote.
+ * Suppose that S2 can reach only S3, another follower. S2 times out and asks S3
+ * for a vote, but the leader must stay in office.
  *
- * The check runs only if two options are on: PreVote, and `stickiness` (servers
- * ignore vote requests while a leader is active). */
+ * That is guaranteed only with PreVote, and only if servers ignore vote
+ * requests while a leader is active (`stickiness`). Otherwise the check is
+ * skipped. */
 static void try_partial_partition(struct chaos *chaos, driver_server_set all)
 {
     const struct raft_options *options = &chaos->settings.options;
@@ -386,10 +387,12 @@ static void try_slow_disks(struct chaos *chaos, driver_server_set all)
 
     if (!chaos->settings.options.pre_vote || chaos->profile.leases ||
         !chaos_is_quorum(chaos, others)) {
-        /* The check needs PreVote, and a majority that remains after the leader
-         * crashes. It also cannot run in a stress test of leader leases, where
-         * election timeouts can be far shorter than the disk delays used
-         * here. */
+        /* Skip this test of slow disks if an election might rightly fail:
+         * - Without PreVote, candidates keep starting new terms before any vote
+         *   is saved.
+         * - Runs that stress-test leases have election timeouts far shorter
+         *   than the disk delays.
+         * - The servers left after the leader's crash may not be a majority. */
         return;
     }
     driver_mark(&chaos->driver, "the leader crashes while disks are slow");
@@ -404,7 +407,7 @@ static void try_slow_disks(struct chaos *chaos, driver_server_set all)
     }
     chaos->servers[leader].down_ticks = UINT32_MAX;
     driver_crash(&chaos->driver, (size_t)leader, NULL);
-    /* Elections are slow on these disks, so allow four times the usual time for
+    /* Slow disks make elections slow, so allow four times the usual time for
      * recovery. */
     if (recovers_within(chaos, others, 4 * MAX_ELECTION_TIMEOUTS)) {
         chaos_count(chaos, CHAOS_SLOW_ELECTIONS);
@@ -466,9 +469,9 @@ void chaos_recover_and_verify(struct chaos *chaos)
         }
     }
     if (checker_violation(chaos->driver.cluster->checker) != NULL) {
-        /* Clear any earlier liveness failure, because chaos_fail() keeps only
-         * the first failure. The safety violation probably caused the liveness
-         * failure, so it is the one to report. */
+        /* Safety was violated at some point in the run. If the cluster also
+         * failed to recover, that is probably just a symptom. Clear that
+         * failure, because chaos_fail() keeps only the first one. */
         chaos->verdict.problem = CHAOS_NO_FAILURE;
         chaos_fail(chaos, CHAOS_SAFETY_VIOLATION, "%s",
                    checker_violation(chaos->driver.cluster->checker));

@@ -87,9 +87,9 @@ static void write_shrunk(FILE *out, const struct shrink *shrink)
             shrink_property(shrink));
     shrink_write(shrink, out);
     if (cluster_plugin != NULL) {
-        /* Add a line that displays the failure message. Plain raftsim and the
-         * web UI do not contain the user's state machine, so playing the
-         * scenario there does not reproduce the failure. */
+        /* The failure may need the user's own state machine, which plain
+         * raftsim and the web UI lack. Put the failure message in the scenario,
+         * so that they can at least display it. */
         fprintf(out,
                 "say When this scenario was recorded, your program found: %s\n",
                 shrink_failure(shrink));

@@ -4,17 +4,15 @@
  * one key at a time. The method is from Gibbons and Korach, "Testing Shared
  * Memories" (1997). It requires that no value is written twice.
  *
- * The idea is to work out when the key must have held each value. Group each
- * write with the reads that returned its value (a "cluster"). There are two
- * cases.
+ * The idea is to work out when the key must have held each value. That time
+ * interval is the value's "zone". It follows from the write of the value and
+ * the reads that returned it. There are two cases:
  *
- * If one operation in the group ended before another began, the key held the
- * value for the whole time between them. The longest such gap is the value's
- * "zone", and is called a "forward" zone.
- *
- * Otherwise, there is a period in which all the operations were in progress.
- * That period is the value's zone, and the key held the value for at least one
- * instant of it.
+ * - Suppose that the write ended at time 3, and a read began at time 8. Then
+ *   the key held the value throughout, from 3 to 8. This is called a "forward"
+ *   zone.
+ * - Suppose instead that all the operations were in progress together, from 3
+ *   to 8. Then the key held the value for at least one instant of that zone.
  *
  * A key holds one value at a time. So the history is linearizable unless two
  * forward zones overlap, a zone lies inside a forward zone, or a read returned
@@ -121,15 +119,16 @@ size_t history_completed_count(const struct history *history)
     return completed;
 }
 
-/* ---- Computing when the key must hold each value ------------------------- */
+/* ---- Zones: the time intervals in which a key held its values ------------ */
 
-/* The time interval in which a key must have held `value`. It is computed from
- * the operations that wrote or read the value. first_end is when the first of
- * them ended, and last_begin is when the last of them began.
+/* The time interval in which a key must have held `value`. Consider the write
+ * of the value, and all reads that returned it. first_end is their earliest end
+ * time, and last_begin is their latest start time. The zone lies between these
+ * two times.
  *
- * If first_end < last_begin, the value was seen at both ends of the interval,
- * so the key held it throughout. Otherwise the operations all overlap, and
- * could all have taken effect at any one instant of the interval. */
+ * If first_end < last_begin, the key held the value throughout the zone.
+ * Otherwise the operations all overlap, and one instant in the zone is
+ * enough. */
 struct zone {
     uint64_t value;
     uint64_t first_end;
@@ -176,8 +175,9 @@ static size_t drop_unanswered(struct history *history)
     return kept;
 }
 
-/* Checks the reads of one value against the write of that value. Returns a
- * description of the violation, or NULL if there is none. */
+/* Checks that `reads` could have got their value from `write`. The write must
+ * exist, must not have been rejected, and must have begun before each read
+ * ended. Returns a description of the violation, or NULL if there is none. */
 static const char *check_reads(const struct history_operation *write,
                                const struct history_operation *reads,
                                size_t count)
@@ -236,17 +236,16 @@ static int by_left(const void *left, const void *right)
     return compare(left_of(left), left_of(right));
 }
 
-/* Finds two time intervals (zones) that require the key to hold different
- * values at once. Returns one of them and stores the other in *other, or
- * returns NULL.
+/* Looks for proof that a key held two values at once. Each value has a zone:
+ * the time interval in which its write and reads place it. Returns one of two
+ * conflicting zones and stores the other in *other, or returns NULL.
  *
- * In a "forward" zone, the key must hold the zone's value throughout. In any
- * other zone, one instant is enough. So two forward zones must not overlap, and
- * no zone may lie entirely inside a forward zone.
+ * A zone is "forward" if one of its operations ended before another began. The
+ * key then held the value throughout the zone, rather than for just an instant.
+ * So forward zones must not overlap, and no zone may lie inside one.
  *
- * The zones are visited in order of start time. The forward zones visited so
- * far do not overlap, so only the last of them can reach into the current
- * zone. */
+ * The loop visits the zones by start time. The forward zones seen so far do not
+ * overlap, so only the last one can reach the current zone. */
 static const struct zone *find_conflict(struct zone *zones, size_t count,
                                         const struct zone **other)
 {
@@ -290,13 +289,13 @@ static size_t same_value_count(const struct history_operation *operations,
     return same;
 }
 
-/* Computes the time interval in which the key must hold one value, and adds the
- * interval to check->zones. `operations` holds the write of that value and the
- * reads that returned it. Returns false if the reads are impossible, for
- * example because the value was never written.
+/* Works out when the key must have held one value, and adds that time interval
+ * to check->zones. `operations` holds the write of the value and the reads that
+ * returned it. Returns false if the reads are impossible, for example because
+ * the value was never written.
  *
- * A write with no response and no reads needs no special case. Its interval has
- * no end, so the write can always take effect after all other operations. */
+ * An unanswered write that nobody read needs no special case. Its end time is
+ * infinite, so it can take effect after all other operations. */
 static bool add_zone(struct check *check,
                      const struct history_operation *operations, size_t count)
 {

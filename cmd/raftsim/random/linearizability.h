@@ -32,8 +32,8 @@ size_t history_invoke_write(struct history *history, uint64_t key,
                             uint64_t value);
 size_t history_invoke_read(struct history *history, uint64_t key);
 
-/* These two functions record the response to a write. A rejected write must
- * never take effect. */
+/* Record that a write succeeded, or that it was rejected. If a read returns the
+ * value of a rejected write, the history is not linearizable. */
 void history_write_succeeded(struct history *history, size_t operation);
 void history_write_rejected(struct history *history, size_t operation);
 /* Records the value that a read returned. Reads that never return are ignored

@@ -102,8 +102,8 @@ static void print_failure_file(const struct progress *p,
     const struct failure_file *file = &report->file;
 
     if (file->path[0] == '\0') {
-        /* An empty path means that the worker process crashed before it could
-         * write a scenario file. */
+        /* There is no scenario file to tell the user about. The process that
+         * ran the simulation crashed before it could write one. */
         return;
     }
     if (file->error != 0) {

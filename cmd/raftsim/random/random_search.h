@@ -15,16 +15,17 @@ struct random_search {
      * on) that the servers process. */
     uint32_t inputs;
     uint32_t jobs; /* number of worker processes; 0 means one per CPU */
-    /* The set of Raft features that the runs may use (an enum chaos_level). */
+    /* Limits which Raft features are simulated. Holds an enum chaos_level, such
+     * as UP_TO_SNAPSHOTS. */
     uint32_t up_to;
     /* The directory in which the scenarios of failed runs are saved. */
     const char *directory;
 };
 
-/* A randomized test that reaches both of these sizes (runs, and inputs per run)
- * must also exercise everything, or it fails. Every kind of fault must occur,
- * and each condition listed in raft/rules.h must be seen both true and false.
- * This is not required if --up-to excludes features. */
+/* A randomized test with at least this many runs, and this many inputs per run,
+ * fails if its coverage is incomplete. Every kind of fault must occur, and each
+ * condition in raft/rules.h must be seen both true and false. Tests of only
+ * some Raft features (--up-to) are exempt. */
 enum { RANDOM_COVERAGE_MIN_RUNS = 1000, RANDOM_COVERAGE_MIN_INPUTS = 2000 };
 
 /* Executes one random run per seed, until a run fails or the user presses

@@ -13,10 +13,10 @@
 
 /* ---- Testing whether a shortened scenario still fails -------------------- */
 
-/* Copies the name of the violated property from the error message `failure`
- * into `property`. For example, the message "Sec8: S1 served a stale read"
- * yields "Sec8". For a failed assertion, the name is the whole message without
- * its source location. */
+/* Copies the part of an error message that identifies the failed check into
+ * `property`. Normally that is the label before ": ", such as "Fig3:ES" for
+ * Election Safety. For a failed assertion, it is the whole message without the
+ * source location. */
 static void name_property(const char *failure, char *property)
 {
     const bool is_core = strncmp(failure, "core: ", 6) == 0;
@@ -38,9 +38,10 @@ void shrink_begin_candidate(struct shrink *shrink)
     }
 }
 
-/* Replays shrink->candidate, and shortens it along the way. Drops each line
- * that cannot be executed, such as the delivery of a message that was never
- * sent. Also drops all lines after the failure. */
+/* Replays a trial version of the scenario (shrink->candidate), to see whether
+ * it still fails. Drops each command that can no longer run, such as the
+ * delivery of a message that was never sent. If a command fails, drops all
+ * commands after it. */
 bool shrink_try(struct shrink *shrink)
 {
     const struct scenario scenario = {.name = shrink->scenario->name,
@@ -136,10 +137,9 @@ static void remove_kinds(struct shrink *shrink, size_t words)
             first = shrink->omitted[k] ? k : first;
             count += shrink->omitted[k] ? 1 : 0;
         }
-        /* Try removing the `count` events of the same kind as event i. Do so
-         * only if i is the first of them, so that each kind is tried once. A
-         * kind with four events or fewer is not worth a separate run: a later
-         * pass tries removing each event individually. */
+        /* See whether the scenario still fails without any event of this kind.
+         * Try each kind only once, at its first event. Skip kinds with few
+         * events, because a later pass removes events one by one anyway. */
         if (first == i && count > 4) {
             (void)try_without_omitted(shrink);
         }
@@ -253,10 +253,9 @@ void shrink_write(const struct shrink *shrink, FILE *out)
     struct scenario_error error;
 
     for (size_t i = 0; i < shrink->best_count; i++) {
-        /* When testing a user's state machine, the file should also show the
-         * client writes. The plugin generates those writes only while an event
-         * runs. So run each event, and let the plugin print its writes to
-         * `out`. */
+        /* When a user's own state machine is tested (cluster_plugin), its
+         * client writes are generated on the fly. Run the event, so that those
+         * writes get printed to `out` too. */
         if (cluster_plugin != NULL) {
             cluster_plugin->scenario_out = out;
             (void)player_step(player, &error);

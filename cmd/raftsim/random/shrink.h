@@ -30,7 +30,8 @@ struct shrink *shrink_create(const struct scenario *scenario,
 void shrink_destroy(struct shrink *shrink); /* accepts NULL */
 
 /* Shortens and simplifies the scenario as far as possible without losing the
- * failure. Stops early at the limit on replayed events. */
+ * failure. Each change is tested by replaying the scenario. Stops early once
+ * the replays have used up the max_events given to shrink_create(). */
 void shrink_run(struct shrink *shrink);
 
 /* Returns the name of the check that the scenario fails, such as "Fig3:ES"

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MIT
  *
- * shrink_arguments.c - simplifies the events that remain in a minimized failing
- * scenario. It removes arguments, lowers numbers, and replaces clock ticks with
- * explicit election timeouts. */
+ * shrink_arguments.c - makes a failing scenario easier to read by simplifying
+ * its commands. For example, it drops a command's optional arguments, or lowers
+ * a count of ticks. It also replaces clock ticks with explicit election
+ * timeouts. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -81,9 +82,12 @@ static bool *find_elections(const struct shrink *shrink)
     return started_election;
 }
 
-/* Replaces the scenario's `tick` commands that start an election with `timeout`
- * commands, which need no earlier ticks. First tries replacing all of them
- * together. If the scenario then no longer fails, tries them one at a time. */
+/* Replaces each `tick` command that starts an election with `timeout`. The
+ * ticks that led up to the election can then be removed, which shortens the
+ * scenario.
+ *
+ * The scenario must still reproduce its bug. If replacing all commands at once
+ * loses the bug, they are tried one at a time. */
 void shrink_prepare(struct shrink *shrink)
 {
     const size_t count = shrink->best_count;
@@ -156,8 +160,9 @@ static bool drop_word(struct shrink *shrink, size_t position, size_t word)
     return shrink_try(shrink);
 }
 
-/* Tries to lower a numeric argument: first by halving it, and then by
- * subtracting 1. For example, 9 becomes 4 or 8. */
+/* Tries to lower a numeric argument while keeping the scenario failing. Tries
+ * half the value, and if that does not work, one less than the value. For 9,
+ * that is 4 and then 8. */
 static bool lower_number(struct shrink *shrink, size_t position, size_t word)
 {
     const char *text = shrink->best[position].words[word];

@@ -64,12 +64,12 @@ static struct server_state_entry capture_entry(struct recording *recording,
     return to;
 }
 
-/* Records a server's log in *to. `before` is the server's previously recorded
- * state, or NULL.
+/* Records a server's log in *to. `before` is the previous record of that
+ * server, or NULL.
  *
- * To save memory, both states share one array of entries where possible.
- * Appending to that array does not affect `before`, which has its own entry
- * count. */
+ * To save memory, new entries are appended to the array in `before` where
+ * possible, instead of to a copy. The older record stays valid, because it
+ * keeps its own entry count. */
 static void capture_log(struct recording *recording, struct server_state *to,
                         const struct server_state *before,
                         bool log_only_appended,
@@ -209,9 +209,9 @@ static bool is_held(const struct cluster_state *now,
            (now->links[i].from != m->from || now->links[i].to != m->to)) {
         i++;
     }
-    /* now->links lists the links that are either held or cut. A cut link has no
-     * messages in flight. So if this message's link is listed, it is a held
-     * link. */
+    /* now->links lists the faulty links, which either delay messages (held) or
+     * drop them (cut). This message is still in flight, so its link cannot be a
+     * cut one. */
     return i < now->link_count;
 }
 

@@ -37,9 +37,10 @@ struct cluster_state_link {
 struct cluster_state {
     size_t event_count; /* the number of scenario events played so far */
     uint64_t time;      /* simulated time, in ticks */
-    /* Where the latest client write last appears in recording->sim_events: its
-     * result if that is known, and otherwise its proposal. The value is the
-     * array index plus 1, or 0 if there has been no write. */
+    /* Shows how far the latest client write has got. It refers to the write's
+     * result, or to its proposal if there is no result yet. The value is an
+     * index into recording->sim_events plus 1, or 0 if there has been no
+     * write. */
     size_t client;
     size_t server_count;
     struct server_state *servers;
@@ -63,19 +64,18 @@ struct cluster_state cluster_state_capture(struct recording *recording,
                                            const struct cluster *cluster,
                                            bool started);
 
-/* Fills in now->messages with the messages that were in flight when `now` was
- * captured, oldest first. Messages are numbered from 1 in the order of sending.
- * Only those with a number above `since` are included. */
+/* Fills in the `messages` field of a recorded cluster state with the messages
+ * then in flight, oldest first. Ignores the first `since` messages that the
+ * cluster ever sent; pass 0 to get all. */
 void cluster_state_find_messages(struct recording *recording,
                                  struct cluster_state *now, uint64_t since);
 
-/* Returns a copy of one server's current state. `before` is the server's
- * previous state, or NULL. Set `log_only_appended` if no entry has been removed
- * or replaced since then.
- *
- * `started` says whether the scenario has started the cluster yet. Before that,
- * a server that is not running is recorded as "not started" instead of
- * "down". */
+/* Returns a copy of one server's current state.
+ * - `before` is the previous copy, or NULL.
+ * - `log_only_appended` promises that the log still has every entry in
+ *   `before`.
+ * - `started` is false until the cluster first starts. A stopped server is then
+ *   recorded as "not started" instead of "down". */
 struct server_state cluster_state_capture_server(
     struct recording *recording, const struct server_state *before,
     bool log_only_appended, const struct cluster_server *server, bool started);

@@ -102,9 +102,9 @@ static bool strings_equal(const char *a, const char *b)
     return a == b || (a != NULL && b != NULL && strcmp(a, b) == 0);
 }
 
-/* Records in the event's summary that a server has evaluated a Raft rule. If
- * another server has done so with the same outcome and explanation, the two are
- * listed together. */
+/* Adds to the summary that a server has checked a rule of the paper, such as
+ * whether to grant a vote. Servers that report exactly the same result for a
+ * rule share one item. */
 static void add_rule(struct event_summary *event_summary,
                      const struct event_summary_rule *new)
 {
@@ -120,9 +120,9 @@ static void add_rule(struct event_summary *event_summary,
     event_summary->rules[event_summary->rule_count++] = *new;
 }
 
-/* Adds to the summary the Raft rules that a server evaluated for one input.
- * Uninteresting rules are omitted (see rule_is_worth_showing()). So is a rule
- * that the scenario has turned off. */
+/* Adds to the summary the rules of the paper that a server checked while
+ * handling one message, tick or request. Skips uninteresting rules, and any
+ * rule that the scenario has turned off. */
 static void add_rules(struct event_summary *event_summary,
                       struct recording *recording, const struct sim_event *step)
 {

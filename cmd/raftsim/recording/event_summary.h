@@ -12,16 +12,19 @@
 
 struct event_summary_rule {
     enum raft_rule rule;
-    bool taken; /* True if the rule's condition held. */
-    /* A sentence that explains the outcome with concrete values, such as
-     * "rejected: S4 has no entry 2.", or NULL. */
+    /* True if the server found the condition of `rule` true, and so took the
+     * rule's action. */
+    bool taken;
+    /* A sentence that explains why the Raft rule did or did not apply, or NULL.
+     * For example: "rejected: S4 has no entry 2." */
     const char *values;
     server_set servers;
 };
 
 struct event_summary {
     size_t line_count;
-    /* What happened, in lines such as "arrives   S1>S2 append ...". */
+    /* What happened, as lines of text. For example, "arrives S1>S2 append ..."
+     * means that S2 received an AppendEntries from S1. */
     const char **lines;
     size_t rule_count;
     /* The Raft rules to show the user, in the order in which they were first

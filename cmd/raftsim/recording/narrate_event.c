@@ -182,9 +182,9 @@ size_t narrate_event(struct recording *recording,
         arena_calloc(&recording->arena, 1, sizeof(*narration));
     const struct sim_event *sim_events = &recording->sim_events[event->first];
 
-    /* Describe client proposals first. A proposal is recorded only after the
-     * server has handled it. A single-server cluster has already committed the
-     * entry by then, so the recorded order would be confusing. */
+    /* Describe client proposals first, although they are recorded after their
+     * effects. Otherwise a single-server cluster would seem to commit an entry
+     * before the client proposed it. */
     for (size_t i = 0; i < event->count; i++) {
         if (sim_events[i].what == SIM_PROPOSED) {
             narrate_sim_event(narration, &sim_events[i]);

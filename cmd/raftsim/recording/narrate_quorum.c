@@ -94,9 +94,9 @@ static server_set reachable_from(const struct cluster_state *now,
     return servers;
 }
 
-/* Returns the servers whose logs contain the leader's last entry. This includes
- * servers that the leader can no longer reach, because they may have
- * acknowledged the entry already. */
+/* Returns the servers whose logs contain the leader's last entry. Unreachable
+ * servers count too: they may have acknowledged the entry before they lost
+ * contact. */
 static server_set holders_of(const struct cluster_state *now,
                              const struct server_state *leader)
 {

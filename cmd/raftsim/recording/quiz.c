@@ -48,9 +48,9 @@ static void add_values(struct recording *recording, struct question *question)
     }
 }
 
-/* Fills up the choices of a quiz question with numbers near the correct answer,
- * `right`. It adds right + 1 first, because that is a common mistake. The
- * lowest number that it adds varies between questions, so that the correct
+/* Completes a quiz question's choices with wrong numbers near the correct
+ * answer, `right`. The number right + 1 is offered first, because it is a
+ * common mistake. The range varies between questions, so that the correct
  * choice is not always in the same position. */
 static void add_numbers(struct recording *recording, struct question *question,
                         uint64_t right)
@@ -74,8 +74,9 @@ static void add_texts(struct recording *recording, struct question *question,
         {"read", "1", "pending", "refused"},
         {"key", "none", "1", "2"},
         {"log", "none", "1", "1,1"},
-        /* The default choices, for quiz questions about any other field of a
-         * server. The prefix "" matches every field name. */
+        /* Each row is a field name's prefix, followed by three choices. The
+         * empty prefix matches all remaining fields, such as "vote", and offers
+         * server names. */
         {"", "none", "S1", "S2"}};
     const char *const *row = possible[0];
 
@@ -141,9 +142,9 @@ static void complete_question(struct recording *recording,
         strcpy(right, "none");
     }
     if (question->answer_count > 2) {
-        /* A question has at most four choices. Keep two of those collected so
-         * far, so that there is room for the correct answer and for a choice
-         * that is added after it. */
+        /* A question has at most four choices. Keep only two of the existing
+         * ones, to leave room below for the correct answer and one more wrong
+         * answer. */
         question->answer_count = 2;
     }
     const char *const field = strchr(what, '.') + 1;

@@ -2,15 +2,19 @@
  *
  * quiz.h - the multiple-choice questions that a scenario asks its reader.
  *
- * A line of commentary (`say`) that contains "Predict:" asks a question. The
- * next check (`expect`) determines what the reader must predict. For example,
- * `expect S2.vote=none` asks for the vote of S2. If the check names several
- * servers, the question is about the first one.
+ * A scenario asks a question with two lines:
  *
- * The correct answer is the value that the simulated server has when the check
- * is reached. A question without a check of its own is dropped.
+ *   say Predict: whom will S2 vote for?
+ *   ...
+ *   expect S2.vote=none
  *
- * The recording owns all strings. These functions are not thread-safe. */
+ * The word "Predict:" marks the question. The next `expect` line names the
+ * server and field to ask about; if it names several servers, the first is
+ * used. The correct answer is that field's value when the line is reached. A
+ * question with no `expect` line of its own is dropped.
+ *
+ * All strings are freed with the struct recording that holds the questions.
+ * These functions are not thread-safe. */
 #ifndef RAFTSIM_RECORDING_QUIZ_H
 #define RAFTSIM_RECORDING_QUIZ_H
 
@@ -30,8 +34,8 @@ struct question {
     /* The number of the event after which the question is asked, or 0 if it is
      * asked before the first event. */
     size_t asked;
-    /* The number of the scenario event after which the quiz answer is shown.
-     * That event directly precedes the `expect` line that checks the answer. */
+    /* When to show the answer: after this many events of the scenario have been
+     * played. The `expect` line that checks the answer comes next. */
     size_t revealed_at;
     /* The server and field that the question is about, such as "S2.vote". */
     const char *what;
@@ -42,8 +46,8 @@ struct question {
     /* The choices, such as "none" or "S2", in sorted order. They use the syntax
      * of an `expect` line. There are at least two. */
     const char *answers[QUIZ_MAX_ANSWERS];
-    /* The choices as they are shown to the reader, such as "nobody" for
-     * "none". */
+    /* The same choices as in `answers`, in plain English for display. For
+     * example, the vote "none" is shown as "nobody". */
     const char *says[QUIZ_MAX_ANSWERS];
     size_t answer_count;
     size_t right; /* The position of the correct choice, counted from 1. */
@@ -52,30 +56,29 @@ struct question {
     size_t given;
 };
 
-/* Looks at the scenario line that is about to be played, in order to build the
- * quiz questions. Call it before playing each line.
+/* Builds the quiz questions as a scenario is played. Call it before playing
+ * each line.
  *
  * A "Predict:" line starts a question, and the next `expect` line supplies the
- * answer. If a question has no `expect` line, this function sets
- * recording->has_open_question, because the user may still append one. */
+ * answer. If that line is missing, sets recording->has_open_question, because
+ * the user may still add the line. */
 void quiz_scan(struct recording *recording);
 
-/* Puts a quiz question into English: fills in its fields prompt_text,
- * solution_text and `says`. */
+/* Generates the English text for a quiz question: its prompt, its solution and
+ * its choices. Stores the text in *question. */
 void quiz_format_question(struct recording *recording,
                           struct question *question);
 
-/* Returns the key that the user presses to pick the quiz choice at index
- * `answer`. Normally the first choice has the key '1', the second '2', and so
- * on. If all choices are single digits, the user presses the chosen digit
- * itself. */
+/* Returns the key that picks the quiz choice at index `answer`. Normally the
+ * keys are '1', '2' and so on. If all choices are single digits, each is its
+ * own key: the choices 4 and 5 have the keys '4' and '5'. */
 char quiz_answer_key(const struct question *question, size_t answer);
 
 /* Returns true if the scenario asks a question right after the given event. */
 bool quiz_is_asked_at(const struct recording *recording, size_t event);
 
-/* Returns true if this scenario event reveals the solution to a quiz question
- * that the reader has answered. */
+/* Returns true if a quiz solution should be shown after this scenario event.
+ * Only questions that the user has answered count. */
 bool quiz_is_revealed_at(const struct recording *recording, size_t event);
 
 #endif

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MIT
  *
- * parts.h - the former path of raft/internal_functions.h, for lab
- * solutions written for an earlier release.
- */
+ * parts.h - forwards to raft/internal_functions.h. That header was renamed, and
+ * students' older lab solutions still include it by this name. */
 #include "raft/internal_functions.h"

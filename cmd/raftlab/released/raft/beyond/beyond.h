@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MIT
  *
- * beyond.h - the former path of raft/extensions/extensions.h, for lab
- * solutions written for an earlier release.
- */
+ * beyond.h - forwards to raft/extensions/extensions.h. That header was renamed,
+ * and students' older lab solutions still include it by this name. */
 #include "raft/extensions/extensions.h"
