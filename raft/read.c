@@ -70,13 +70,16 @@ static bool round_is_confirmed(const struct raft *r, uint64_t round)
     return raft_has_quorum(&r->config, yes);
 }
 
-/* Returns true if a waiting read can now be answered. An entry from the
- * leader's term must be committed, a majority must have acknowledged the read's
- * round of heartbeats (if it needs one), and the log must be applied up to
- * read->read_index.
+/* Returns true if a waiting read can now be answered, which takes three
+ * conditions:
  *
- * The first call that finds an entry from the leader's term committed also sets
- * read->read_index to commit_index. */
+ * 1. The leader has committed an entry in its own term.
+ * 2. A majority has acknowledged the heartbeats sent for this read. A read with
+ *    read->round == 0 skips this check.
+ * 3. The log has been applied up to read->read_index.
+ *
+ * As soon as condition 1 holds, this function sets read->read_index to
+ * commit_index, once. */
 static bool may_answer(struct raft *r, struct raft_pending_read *read,
                        struct raft_effects *out)
 {

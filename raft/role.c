@@ -10,7 +10,7 @@
 /* The transitions of Figure 4: arrow[from][to] is true if a server may change
  * from one role to the other. */
 static const bool arrow[3][3] = {
-    /* to:            FOLLOWER CANDIDATE LEADER */
+    /* The columns are the new role: follower, candidate, leader. */
     [RAFT_FOLLOWER] = {false, true, false},
     [RAFT_CANDIDATE] = {true, true, true},
     [RAFT_LEADER] = {true, false, false},
@@ -104,8 +104,9 @@ void raft_become_leader(struct raft *r, struct raft_effects *out)
     r->election_ticks_left = 0; /* a leader has no election timeout */
     r->ticks_since_leader = r->settings.election_ticks_max;
     raft_append_no_op(r, out);
-    /* As in Figure 2, the first heartbeats carry no entries, not even our no-op
-     * entry. Each follower is sent that entry after it has replied. */
+    /* Announce our leadership with empty heartbeats, as Figure 2 prescribes.
+     * The no-op entry appended above goes to each follower later, once that
+     * follower has replied. */
     raft_send_heartbeats(r, out);
     raft_advance_leader_commit(r, out);
 }

@@ -1,23 +1,22 @@
 /* SPDX-License-Identifier: MIT
  *
- * rules.h - the list of all the rules that the core implements.
+ * rules.h - the list of all the Raft rules that the core implements.
  *
- * Each line has four parts: a tag, which names the rule in the code; an
- * identifier, which locates it in the paper; its kind; and a description.
- * There are three kinds:
+ * Each line gives a rule's tag, identifier, kind and description.
+ *
+ * The tag, such as AE_4, is the rule's name in the code. The identifier, such
+ * as Fig2:AE.4, is its place in the extended Raft paper. Sec541 means section
+ * 5.4.1, and D9.6 means section 9.6 of Ongaro's dissertation. If a rule is our
+ * own addition, its description says so.
+ *
+ * There are three kinds of rule:
  * - An ACT is an action, marked in the code by rule(out, AE_4).
  * - A GUARD is a condition, marked by rule_if(out, CM_1, condition).
  * - A PROPERTY is a guarantee from Figure 3. It is only checked, and a comment
  *   at each check gives its identifier.
  *
- * An identifier starts with the related figure (Fig2) or section (Sec541 is
- * section 5.4.1) of the extended Raft paper, or with a section of Ongaro's
- * dissertation (D9.6). Some rules, such as PS_2 and PS_3, are additions that
- * the cited place does not contain; their descriptions say so. Scenarios, links
- * and metrics use the tags and identifiers, so these must not change.
- *
- * `make rules` generates docs/paper-map.md from this list.
- */
+ * Never change a tag or an identifier: scenarios, links and metrics use them.
+ * `make rules` generates docs/paper-map.md from this list. */
 #ifndef RAFT_RULES_H
 #define RAFT_RULES_H
 
@@ -102,9 +101,11 @@ enum raft_rule { RAFT_RULES(RAFT_RULE_TAG) RAFT_RULE_COUNT };
 #undef RAFT_RULE_TAG
 
 /* The names and description of one Raft rule, as shown in simulator output,
- * metrics and documents. The fields are char arrays so that a table of these
- * structs is pure read-only data. Pointers would have to be adjusted when the
- * program is loaded. */
+ * metrics and documents.
+ *
+ * The fields are char arrays because the core may contain no writable data
+ * (tests/check/purity.sh). A table of pointers would count as writable, since
+ * the loader has to fill in the addresses. */
 struct raft_rule_text {
     char tag[8]; /* such as "AE_3" */
     /* The rule's place in the paper, such as "Fig2:AE.3" for step 3 of

@@ -46,9 +46,9 @@ enum { ENTRY_OVERHEAD_BYTES = 40 };
  * needs. The follower must be responding, and the entries must total at most
  * twice the snapshot's size.
  *
- * The limit is meant to cover a follower that has just received a snapshot.
- * That follower lacks the log that existed when sending began, plus the entries
- * added during sending. Each part can be about as large as the snapshot. */
+ * The factor of two lets a follower catch up after it has received a snapshot.
+ * By the time the transfer begins, the log may already be as large as the
+ * snapshot. It may grow by as much again during the transfer. */
 static bool should_keep_entries_for(const struct raft *r, size_t slot)
 {
     const raft_index match = r->match_index[slot];
@@ -57,10 +57,10 @@ static bool should_keep_entries_for(const struct raft *r, size_t slot)
     if (r->config.members[slot].id == r->settings.id ||
         r->peer[slot].ticks_silent >= r->settings.election_ticks_max ||
         match == 0 || match < r->log.base_index || match >= last) {
-        /* Keep no entries for this member. It may need none, because it is the
-         * leader itself or is past the snapshot. Or it may be unable to use
-         * them, because it is unresponsive, has an unknown match_index, or
-         * already needs a snapshot. */
+        /* Keeping old entries would not help this member. The leader needs
+         * none, and neither does a follower that has all entries up to the
+         * snapshot. Nor can we help a follower that is silent, has an unknown
+         * match_index, or needs entries that are already gone. */
         return false;
     }
     return raft_log_bytes_between(&r->log, match, last) +
@@ -85,9 +85,9 @@ static raft_index keep_for_followers(const struct raft *r, raft_index through)
     return through;
 }
 
-/* Discards the log entries that our snapshot covers. The most recent of them
- * are kept, so that a slightly lagging follower can catch up without a
- * snapshot. */
+/* Shortens the log by discarding old entries that our snapshot covers. Stops
+ * somewhat short of the snapshot's last entry, so that a slightly lagging
+ * follower can still catch up from the log. */
 void raft_compact_log(struct raft *r, struct raft_effects *out)
 {
     const struct raft_options *o = &r->settings.options;
@@ -118,8 +118,8 @@ enum raft_error raft_on_snapshot_taken(struct raft *r,
     }
     if (!raft_snapshot_is_valid(taken) || taken->last_index > r->last_applied ||
         !raft_log_has(&r->log, taken->last_index, taken->last_term)) {
-        /* The snapshot is malformed, or its last entry is not an entry that we
-         * have applied. */
+        /* A snapshot of our own state must be well-formed, and must end at an
+         * entry in our log that we have already applied. */
         return RAFT_EINVALID;
     }
     rule(out, SN_1);
@@ -168,13 +168,14 @@ bool raft_start_fits_snapshot(const struct raft_start *start)
 }
 
 /* Decides at startup where the log in memory begins. The AppendEntries
- * consistency check needs the term of the entry just before the log's first
- * entry.
+ * consistency check needs the term of the entry just before that point. There
+ * are three cases:
  *
- * If the log starts at index 1, there is no such entry. If the log directly
- * follows the snapshot, the snapshot supplies the term. Otherwise the term is
- * unknown, so we begin one entry later. The skipped entry supplies the term,
- * and is not needed because the snapshot covers it. */
+ * - The stored log starts at index 1, so no term is needed.
+ * - The stored log starts right after the snapshot, which supplies the term.
+ * - The stored log overlaps the snapshot. We drop the log's first entry and
+ *   keep only its term. Nothing is lost, because the snapshot covers that
+ *   entry. */
 struct raft_slice raft_place_log(struct raft *r, const struct raft_start *start)
 {
     const struct raft_snapshot *s = start->snapshot;
@@ -191,11 +192,11 @@ struct raft_slice raft_place_log(struct raft *r, const struct raft_start *start)
     return log;
 }
 
-/* Adopts the snapshot that was read from disk at startup.
+/* Adopts the snapshot that was read from disk at startup. If the log lacks the
+ * snapshot's last entry, discards the whole log (Figure 13, rule 7).
  *
- * A follower saves a snapshot from the leader first, and discards its old log
- * afterwards. A crash in between leaves a log that does not contain the
- * snapshot's last entry. We discard such a log now (Figure 13, rule 7). */
+ * That happens if a follower crashed during InstallSnapshot, after saving the
+ * snapshot but before discarding its old log. */
 void raft_start_with_snapshot(struct raft *r, const struct raft_snapshot *s,
                               struct raft_effects *out)
 {

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MIT
  *
- * snapshot.h - a snapshot's metadata (section 7, Figure 12). This header also
- * defines the request for a membership change (section 6).
+ * snapshot.h - the types for two features: snapshots (section 7, Figure 12) and
+ * membership changes (section 6).
  *
- * raft_step() needs only a snapshot's metadata. Its caller reads and writes the
- * snapshot's contents. */
+ * A snapshot is represented only by its metadata. The caller of raft_step()
+ * reads and writes the snapshot's contents. */
 #ifndef RAFT_SNAPSHOT_H
 #define RAFT_SNAPSHOT_H
 

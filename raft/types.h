@@ -59,11 +59,11 @@ enum raft_entry_type {
      * bytes. */
     RAFT_ENTRY_COMMAND = 2,
     RAFT_ENTRY_CONFIG = 3, /* A cluster configuration (section 6; config.h). */
-    /* The next two types also hold client commands, of kinds that were added in
-     * later releases. They protect a server that runs an older release: it
-     * refuses to store an entry of unknown type. With RAFT_ENTRY_COMMAND, it
-     * would store the entry, skip the unknown command, and so reach a different
-     * state than the other servers. */
+    /* The next two types hold kinds of client command that later releases
+     * added. They have their own types so that an older release rejects them.
+     *
+     * Suppose that a new command were sent as RAFT_ENTRY_COMMAND. An old server
+     * would store it but not execute it, and its state would diverge. */
     RAFT_ENTRY_COMMAND_2 = 4,
     RAFT_ENTRY_COMMAND_3 = 5
 };
@@ -74,8 +74,8 @@ static inline bool raft_is_command(enum raft_entry_type type)
            type == RAFT_ENTRY_COMMAND_3;
 }
 
-/* One log entry (Figure 6). The payload belongs to whatever holds the entry,
- * such as the log. */
+/* One log entry (Figure 6). The struct only points to its payload. The
+ * container that holds the entry, such as the log, owns that memory. */
 struct raft_entry {
     raft_term term; /* term in which the leader received the entry */
     enum raft_entry_type type;

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: MIT
  *
- * cluster_identity.c - changes which cluster a data directory belongs to.
+ * cluster_identity.c - changes which cluster a data directory belongs to. A
+ * server can:
  *
- * There are four such changes. A server can bootstrap (create) a cluster, or
- * join an existing one. It can leave a cluster that it has just created, to
- * join another. If a majority is lost for good, it can start a new cluster from
- * its own data.
+ * - bootstrap (create) a cluster;
+ * - join an existing cluster;
+ * - give up its own new, still unused cluster, to join another;
+ * - start a new cluster from its own data, if a majority is lost for good.
  *
  * docs/storage.md describes how startup recovers from a crash during each
  * change. */
@@ -16,9 +17,9 @@
 
 #include "raft/storage/internal.h"
 
-/* ---- Joining or bootstrapping a cluster ----------------------------------
- *
- * The cluster id is written last, so a directory that has a cluster id is fully
+/* ---- Joining or bootstrapping a cluster ---------------------------------- */
+
+/* The cluster id is written last, so a directory that has a cluster id is fully
  * initialized. */
 
 int storage_join_cluster(struct storage *s, uint64_t cluster_id,
@@ -33,8 +34,8 @@ int storage_join_cluster(struct storage *s, uint64_t cluster_id,
                    ? 0
                    : identity_fail_wrong_cluster(s, error);
     }
-    /* Only the log's writer thread may use s->disk while that thread runs.
-     * Joining needs s->disk too, so it must happen before the thread starts. */
+    /* Storing the cluster id uses s->disk. While the log's writer thread runs,
+     * no other thread may use s->disk. */
     if (s->writer_runs) {
         return fail_io(error, &s->disk, "identity",
                        "cannot join a cluster while the log writer is running",
@@ -43,11 +44,12 @@ int storage_join_cluster(struct storage *s, uint64_t cluster_id,
     if (storage_check(s, error) != 0) {
         return -1;
     }
-    /* The state is IDENTITY_BOOTSTRAPPING here only if this call completes the
-     * restore of a backup. In that case, make the cluster id provisional, so
-     * that this server may still leave its cluster for another. If the same
-     * backup was restored on several servers, each has its own cluster, and all
-     * but one of them must move. */
+    /* IDENTITY_BOOTSTRAPPING here means that we are restoring a backup. The
+     * cluster id is then provisional: the server may still move to another
+     * cluster.
+     *
+     * Suppose that one backup is restored on three servers. Each creates its
+     * own cluster, so two of them must later move to the third. */
     const enum identity_state state = s->state == IDENTITY_BOOTSTRAPPING
                                           ? IDENTITY_PROVISIONAL
                                           : IDENTITY_FINAL;
@@ -148,14 +150,14 @@ int storage_bootstrap_from_snapshot(struct storage *s,
                : storage_failed(s, error);
 }
 
-/* ---- Finalizing or leaving a provisional cluster -------------------------
+/* ---- Finalizing or leaving a provisional cluster ------------------------- */
+
+/* A newly created cluster is provisional until a client writes to it. During
+ * that time, its server may leave it to join another cluster.
  *
- * A server that has just created a cluster may still leave it for another.
- * During that time, its cluster id is called provisional.
- *
- * To leave, the server first stores the new cluster id. The next startup then
- * deletes the old data. A crash therefore cannot leave the server in the old
- * cluster with part of its data missing. */
+ * To leave, the server stores the new cluster id, and the next startup deletes
+ * the old data. With the opposite order, a crash could leave the server in the
+ * old cluster with part of its data missing. */
 
 /* Opens a spare file descriptor for storage_finalize_cluster_id(), which must
  * later rewrite the "identity" file. Without the spare, network connections
@@ -214,24 +216,26 @@ int storage_switch_cluster(struct storage *s, uint64_t cluster_id,
         0) {
         return storage_failed(s, error);
     }
-    /* The log and term on disk belong to the cluster that this server has just
-     * left. Mark the storage as failed, so that nothing more is written to
-     * them. */
+    /* Block all further writes, by marking the storage as failed. The log and
+     * term on disk belong to the old cluster, and the server now belongs to the
+     * new one. */
     (void)fail_io(&left, &s->disk, "",
                   "this server has switched to another cluster", ESTALE);
     (void)storage_failed(s, &left);
     return 0;
 }
 
-/* ---- Forcing a new cluster after quorum loss -----------------------------
+/* ---- Forcing a new cluster after quorum loss ----------------------------- */
+
+/* If a cluster has lost its majority, a surviving server can be made the only
+ * member of a new cluster.
  *
- * If a cluster has lost its majority, a surviving server can be made the only
- * member of a new cluster. It needs a new cluster id, because the other servers
- * might come back, and the old cluster would then have two leaders.
+ * The survivor must get a new cluster id before it becomes the only member.
+ * Otherwise it would elect itself under the old id. If the lost servers came
+ * back and elected a leader too, one cluster would have two leaders.
  *
- * The new id is therefore stored before the membership is changed. Until the
- * recovery is complete, the directory is marked IDENTITY_FORCING, and a normal
- * startup rejects it. */
+ * Until the recovery is complete, the directory is marked IDENTITY_FORCING, and
+ * a normal startup rejects it. */
 
 int identity_check_not_forcing(const struct storage *s,
                                struct storage_error *error)
@@ -253,10 +257,11 @@ int identity_check_not_forcing(const struct storage *s,
 int storage_force_new_cluster(struct storage *s, uint64_t cluster_id,
                               struct storage_error *error)
 {
-    /* True if the caller passed the id of the old cluster, which is an error.
-     * In the state IDENTITY_FORCING, the stored id is not the old cluster's. An
-     * interrupted call of this function stored it, so a retry may pass the same
-     * id again. */
+    /* True if the caller is trying to reuse the old cluster's id, which is an
+     * error.
+     *
+     * IDENTITY_FORCING means that an earlier attempt has already replaced the
+     * old id on disk with a new one. A retry may pass that new id again. */
     const bool is_own =
         cluster_id == s->identity.cluster_id && s->state != IDENTITY_FORCING;
 
@@ -292,9 +297,9 @@ int storage_new_cluster_ready(struct storage *s, struct storage_error *error)
             "recovery was not started, or the log is not ready",
             EINVAL);
     }
-    /* First record in the "term" file where the WAL ends. Without that
-     * position, the next startup could mistake corrupt records at the end of
-     * the WAL for an interrupted write, and discard them. */
+    /* Save the log's end position in the "term" file before we finish.
+     * Otherwise the next startup could mistake corrupt records at the end of
+     * the log for an interrupted write, and discard them. */
     if (term_record_wal_end(s, error) != 0 ||
         identity_write(s, &s->disk, s->identity.cluster_id, IDENTITY_FINAL,
                        error) != 0) {
@@ -315,8 +320,9 @@ int rescue_skip(struct storage *s, const struct storage_error *error)
     if (!s->is_rescue || error->problem != STORAGE_ECORRUPT) {
         return -1;
     }
-    /* Loading may read a corrupt file twice. Do not add the same error message
-     * to s->skipped again. */
+    /* Add the error message to s->skipped, the report of skipped data. List
+     * each message only once, although loading may start over and meet the same
+     * error again. */
     if (strstr(s->skipped, error->text) == NULL) {
         (void)snprintf(s->skipped + length, sizeof(s->skipped) - length, "%s\n",
                        error->text);

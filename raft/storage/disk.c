@@ -3,12 +3,11 @@
  * disk.c - basic file operations, with retries and descriptive errors.
  *
  * An operation is retried only when no data can have been lost: after EINTR, a
- * short read or write, or a full disk. An fsync is retried only after EINTR.
- * That is safe because the kernel still reports any write error to the next
- * fsync.
+ * short read or write, or a full disk.
  *
- * After any other fsync failure, the kernel may have dropped the data. A second
- * fsync could then falsely report success. */
+ * A failed fsync is not retried: the kernel may have dropped the data, and a
+ * second fsync could falsely report success. The one exception is EINTR, after
+ * which the next fsync still reports any write error. */
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
@@ -253,10 +252,9 @@ void disk_release_spare(struct disk *d)
 }
 
 /* How many times disk_create() tries to open a file when the process is out of
- * file descriptors. Closing our spare descriptor is not always enough, because
- * another thread may take the freed descriptor first. disk_create() then waits
- * 10 ms between attempts, which only delays the write and its
- * acknowledgement. */
+ * file descriptors. It frees a descriptor by closing a spare one, but another
+ * thread may take that descriptor first. The attempts are 10 ms apart, which
+ * only delays the write and its acknowledgement. */
 enum { DESCRIPTOR_TRIES = 100 };
 
 static void wait_a_moment(void)

@@ -91,9 +91,11 @@ int disk_unlink(const struct disk *d, const char *name,
 int disk_publish(struct disk *d, struct disk_file *file, const char *name,
                  struct storage_error *error);
 /* Creates an empty file under a temporary name, for disk_publish() to rename
- * later. If the process is out of file descriptors, this function closes
- * d->spare, a descriptor that is kept open for that purpose. Call
- * disk_keep_spare() afterwards to reopen d->spare. */
+ * later.
+ *
+ * If the process is out of file descriptors, this function frees one by closing
+ * the spare descriptor, d->spare. To have a spare next time too, call
+ * disk_keep_spare() afterwards. */
 int disk_create(struct disk *d, const char *temporary_name,
                 struct disk_file *file, struct storage_error *error);
 
@@ -101,7 +103,7 @@ int disk_create(struct disk *d, const char *temporary_name,
  * closed to make room if the process runs out of descriptors. If the process
  * has already run out, the call succeeds without opening a spare. */
 int disk_keep_spare(struct disk *d, struct storage_error *error);
-/* Closes the file descriptor that is held in reserve, if there is one. */
+/* Closes the spare file descriptor that disk_keep_spare() opened, if any. */
 void disk_release_spare(struct disk *d);
 
 /* ---- header_block.c ----------------------------------------------------- */

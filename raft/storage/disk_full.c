@@ -1,18 +1,15 @@
 /* SPDX-License-Identifier: MIT
  *
- * disk_full.c - handles a full disk. A WAL write waits for space instead of
+ * disk_full.c - handles a full disk. A log write waits for space instead of
  * failing, so that the server can keep serving reads.
  *
- * A file named "reserve" sets aside some disk space for emergencies. It is
- * deleted when a WAL write finds the disk full. Pending writes can then finish,
- * and clients can delete data. The file is recreated once there is plenty of
- * free space.
+ * A file named "reserve" sets aside disk space for emergencies. We delete it
+ * when the disk is full, so that pending writes can finish and clients can
+ * delete data. We recreate it once there is plenty of free space.
  *
- * Disk quotas need extra care, because the file system ignores them when it
- * reports free space. We notice a quota only when a write fails with EDQUOT. We
- * then delete the reserve file to make room for a snapshot, which lets us
- * delete old log files. Our statistics show 0 bytes free until the snapshot and
- * a new reserve file have been written. */
+ * A quota does not show in the free space that the file system reports. So
+ * after a write fails with EDQUOT, we treat the disk as full. We keep reporting
+ * 0 bytes free until a snapshot and a new reserve file have been written. */
 #include <errno.h>
 #include <fcntl.h>
 
@@ -23,9 +20,9 @@ enum {
     /* The "reserve" file sets aside RESERVE_BYTES of disk space for
      * emergencies. It is written in blocks of BLOCK_COUNT 32-bit words.
      *
-     * Older releases filled the file with exactly 4 MiB of zeros, which take no
-     * space on a compressing file system. RESERVE_BYTES is one block larger, so
-     * that such a file has the wrong size and gets rewritten. */
+     * The size must differ from 4 MiB, so that a 4 MiB file from an older
+     * release gets rewritten. That file held only zeros, which reserve no space
+     * on a compressing file system. */
     BLOCK_COUNT = 2048,
     RESERVE_BYTES = (4 << 20) + BLOCK_COUNT * 4,
     /* The "reserve" file sets aside RESERVE_BYTES of disk space for
@@ -59,13 +56,12 @@ static bool delete_reserve(struct storage *s)
     return d->ops->unlink(d->ops->self, d->directory, reserve_name) == 0;
 }
 
-/* Frees disk space for a blocked write by deleting the oldest WAL segment file,
- * if it is obsolete. Returns true if a file was deleted.
+/* Frees disk space by deleting the oldest log file (segment), if it is
+ * obsolete. Returns true if a file was deleted.
  *
- * While the next segment is being created, the active segment (s->segment) is
- * already in the list of old segments (s->closed). The disk may fill up at that
- * moment, so compare the segment numbers to avoid deleting the active
- * segment. */
+ * Comparing the numbers protects the file in use, s->segment. That file is
+ * briefly in the list of old files too, while the next file is being
+ * created. */
 static bool delete_old_log(struct storage *s)
 {
     return s->closed.count > 0 && s->closed.at[0].number < s->segment.number &&
@@ -82,10 +78,12 @@ bool disk_full_give_up(void *waiter, int errno_value)
     return false;
 }
 
-/* Handles a WAL write that found the disk full, and returns true if the write
- * should be retried. If some space can be freed, the write is retried at once.
- * Otherwise it is retried after a short sleep. However, the write fails instead
- * of sleeping if the writer thread is stopping or not running. */
+/* Called when a log write finds the disk full. Returns true if the caller
+ * should retry the write.
+ *
+ * If a file can be deleted to free space, returns true at once. Otherwise
+ * sleeps briefly and returns true. Only a running writer thread may sleep here;
+ * during startup or shutdown, the function returns false instead. */
 bool disk_full_wait(void *waiter, int errno_value)
 {
     const struct timespec moment = {.tv_nsec = TRY_MS * 1000000};
@@ -138,8 +136,8 @@ static int fill_reserve(const struct disk *d, const struct disk_file *file,
 /* Creates the "reserve" file, which sets aside disk space for emergencies.
  * Returns false if there is no room for the file.
  *
- * The caller uses this result to detect an exhausted disk quota: it calls this
- * function only when the file system reports plenty of free space. */
+ * This is called only when the file system reports plenty of free space. A
+ * result of false therefore means that a disk quota is exhausted. */
 static bool make_reserve(struct storage *s)
 {
     struct disk d = snapshot_disk(s);
@@ -149,10 +147,9 @@ static bool make_reserve(struct storage *s)
     if (s->has_reserve || time(NULL) / PAUSE_S == s->reserve_at) {
         return s->has_reserve;
     }
-    /* If the "reserve" file exceeds the disk quota, we want to try again in a
-     * few seconds. The usual handler for a full disk would set s->hit_quota,
-     * which prevents retries until the next snapshot. So turn that handler
-     * off. */
+    /* Write the file without the usual full-disk callback. On a quota error,
+     * that callback would set s->hit_quota, and so put off our next attempt
+     * until after a snapshot. We want to try again in a few seconds. */
     d.wait_for_space = NULL;
     if (disk_open(&d, reserve_name, O_RDWR | O_CREAT, &file, &error) == 0) {
         s->has_reserve = fill_reserve(&d, &file, &error) == 0;

@@ -56,9 +56,10 @@ static int make_directory(const char *path)
     if (made != 0 && errno != EEXIST) {
         return -1;
     }
-    /* Fsync the parent even if the directory already existed. An earlier
-     * process may have been killed between its mkdir() and its fsync. A failed
-     * fsync counts as an error only if we created the directory ourselves. */
+    /* Fsync the parent, to make the directory's name durable. If we created the
+     * directory, this must succeed. If it already existed, the fsync is only a
+     * precaution, so a failure is ignored. The precaution covers an earlier
+     * process that was killed right after its mkdir(). */
     return sync_parent(path) != 0 && made == 0 ? -1 : 0;
 }
 

@@ -31,10 +31,11 @@ enum { VERSION_AT = 8, CRC_AT = BLOCK_CHECKSUM };
  * bytes. We can read that version and the version before it. */
 static uint32_t newest_version(const char magic[8])
 {
-    /* WAL segments and the "identity" file have two format versions; other
-     * files have one. Version 2 of a segment can mark all earlier segments as
-     * obsolete. Version 2 of "identity" can record that the server may change,
-     * or is changing, its cluster id. */
+    /* The magic bytes identify the file type. Two types have a version 2:
+     *
+     * - Log segments, where it adds a flag that makes older segments obsolete.
+     * - The "identity" file, where it adds states for a change of cluster
+     *   id. */
     return memcmp(magic, segment_magic, 8) == 0 ||
                    memcmp(magic, identity_magic, 8) == 0
                ? 2

@@ -1,15 +1,17 @@
 /* SPDX-License-Identifier: MIT
  *
- * identity.c - reads and writes two small files. The "identity" file holds the
- * cluster id and the server id. The "term" file holds the current term and the
- * vote. Each file is a single 64-byte block (header_block.c).
+ * identity.c - reads and writes two small files, each a single 64-byte block
+ * (header_block.c).
  *
- * When a directory is initialized, the "identity" file is written last. If that
- * file exists, the log and the "term" file must therefore exist too.
+ * The "term" file holds the current term and the vote. It also notes how much
+ * of the log has been fsynced.
  *
- * The "identity" file also records whether the server is in the middle of
- * changing clusters. After a crash, startup can then complete or roll back that
- * change (cluster_identity.c). */
+ * The "identity" file holds the cluster id and the server id. It also notes any
+ * unfinished change of cluster id, for startup to complete or undo
+ * (cluster_identity.c).
+ *
+ * A new directory gets its "identity" file last. So if that file exists, the
+ * log and the "term" file must exist too. */
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -99,8 +101,8 @@ int term_write(struct storage *s, raft_term current_term,
 
     put_u64(block + CURRENT_TERM_AT, current_term);
     put_u64(block + VOTED_FOR_AT, voted_for);
-    /* Also record how much of the WAL has been fsynced. Startup can then detect
-     * whether any of that data has been lost. */
+    /* Besides the term and vote, the "term" file stores how much of the log has
+     * been fsynced. Startup uses this position to detect lost log data. */
     put_u32(block + DURABLE_SEGMENT_AT, s->segment.number);
     put_u32(block + DURABLE_END_AT, s->segment.synced);
     block_finish(block, term_magic);
@@ -129,9 +131,9 @@ int term_record_wal_end(struct storage *s, struct storage_error *error)
         s->durable_end == s->segment.synced) {
         return 0;
     }
-    /* A full disk is not an error here, because the old "term" file stays in
-     * place and its term and vote are still correct. Only its note of how much
-     * of the WAL has been fsynced is out of date. */
+    /* Rewrite the "term" file just to update the log position that it stores.
+     * If the disk is full, we can do without the update: the old file stays in
+     * place, with the correct term and vote. */
     return term_write(s, s->current_term, s->voted_for, error) == 0 ||
                    storage_is_full(error)
                ? 0
@@ -243,10 +245,12 @@ static int identity_read(struct storage *s, const uint8_t block[BLOCK_BYTES],
     return 0;
 }
 
-/* Reads the cluster id and server id from a corrupt "identity" file, and makes
- * up any id that is missing. This is done only when starting a new cluster from
- * a survivor's data, after the majority was lost. Wrong ids are harmless then,
- * because the server will not rejoin its old cluster. */
+/* Salvages the cluster id and server id from a corrupt "identity" file, and
+ * invents any id that is missing.
+ *
+ * Only disaster recovery calls this, to turn the directory into a new cluster.
+ * The ids may be wrong, but that is harmless: the server will never again talk
+ * to the cluster that knew the real ones. */
 static int identity_guess(struct storage *s, const uint8_t block[BLOCK_BYTES],
                           struct storage_error *error)
 {

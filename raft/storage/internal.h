@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: MIT
  *
- * internal.h - the state and functions shared by the files in raft/storage/,
- * together with disk.h and wal.h. docs/storage.md describes the file formats
- * and the reasons for them.
+ * internal.h - the state and functions shared by the files in raft/storage/.
+ * More shared declarations are in disk.h and wal.h. docs/storage.md describes
+ * the file formats and the reasons for them.
+ *
+ * What each source file does:
  *
  *   storage.c           opens, loads and closes a data directory
  *   disk.c              single file operations, with retries
@@ -47,8 +49,8 @@ struct wal_queue {
     size_t byte_count;
     size_t capacity;
     uint64_t record_count;
-    /* The sequence number that the Raft node gave to the newest queued
-     * write. */
+    /* The sequence number of the newest write in this queue. Raft numbers its
+     * disk writes, so that it can be told which ones are durable. */
     raft_write_seq last_seq;
 };
 
@@ -56,16 +58,19 @@ struct wal_queue {
  * interrupted the server while it was creating a cluster or moving to another.
  * The values are part of the file format and must not change. */
 enum identity_state {
-    IDENTITY_FINAL = 0, /* the normal state: no change is pending */
+    /* The normal state: the server is not creating or changing its cluster. */
+    IDENTITY_FINAL = 0,
     /* The server is creating a new cluster. If startup finds this state, the
      * attempt was interrupted, and its partial data is deleted. */
     IDENTITY_BOOTSTRAPPING = 1,
-    /* The server has bootstrapped a cluster, but may still leave it to join
-     * another. This state and the following ones require version 2 of the
-     * "identity" file. */
+    /* The server has created a cluster, but no client has written to it yet.
+     * The server can therefore still move to another cluster without losing new
+     * data.
+     *
+     * This state and the following ones need version 2 of the file format. */
     IDENTITY_PROVISIONAL = 2,
-    /* The server is leaving its cluster to join another. The next startup
-     * deletes the log, snapshots, term and vote. */
+    /* The server is moving to another cluster. Its log, snapshots, term and
+     * vote belong to the old cluster, so the next startup deletes them. */
     IDENTITY_SWITCHING = 3,
     /* The directory is being turned into a new cluster, because the old cluster
      * has lost its majority for good. If the server restarts in this state,
@@ -80,7 +85,9 @@ struct storage {
     /* The fields from here to segment_bytes belong to the thread that opened
      * the storage. The writer thread never changes them. */
     struct storage_identity identity;
-    enum identity_state state; /* the state in the "identity" file */
+    /* Whether the server is creating a cluster or moving to another, as stored
+     * in the "identity" file. */
+    enum identity_state state;
     /* True once this process has started to turn the directory into a new
      * cluster, with storage_force_new_cluster(). */
     bool is_forcing;
@@ -109,9 +116,10 @@ struct storage {
     /* The term and vote, as stored in the "term" file. */
     raft_term current_term;
     raft_server_id voted_for;
-    /* The position up to which the WAL had been fsynced, as recorded in the
-     * "term" file. durable_segment is a segment's number, and durable_end is an
-     * offset in that segment. */
+    /* A position up to which the log is known to be fsynced: the number of a
+     * log file (segment), and an offset in that file. The position is saved
+     * outside the log, in the "term" file, so that startup can detect lost log
+     * data. */
     uint32_t durable_segment;
     uint32_t durable_end;
     raft_index next_index; /* the log index after the last entry written */
@@ -120,10 +128,10 @@ struct storage {
     /* True if the file that sets aside disk space for emergencies exists
      * (disk_full.c). */
     bool has_reserve;
-    /* Limits how often we retry creating the "reserve" file (disk_full.c). Time
-     * is divided into periods of PAUSE_S seconds. If the last attempt ran out
-     * of space, this is the number of its period, and we do not try again in
-     * that period. Otherwise it is 0. */
+    /* When we last ran out of space while creating the "reserve" file, which
+     * sets aside disk space for emergencies; 0 if the last attempt found room.
+     * The value is time() / PAUSE_S, and we retry only once that quotient has
+     * changed. */
     time_t reserve_at;
     time_t space_checked_s; /* when free disk space was last measured */
     struct loaded_wal loaded;
@@ -137,8 +145,9 @@ struct storage {
 
     struct storage_torn_tail torn;
 
-    /* Set when a write exceeds the disk quota (EDQUOT). Cleared when a snapshot
-     * has been written, because old log files can then be deleted. */
+    /* Set when a write exceeds the disk quota (EDQUOT). Cleared after the next
+     * snapshot, which lets us delete old log files and so get back under the
+     * quota. */
     atomic_bool hit_quota;
 
     /* The lock for data that the writer thread shares with other threads. That
@@ -149,16 +158,17 @@ struct storage {
     /* The log index that the next appended entry must have, counting the writes
      * that are still queued. */
     raft_index queue_next_index;
-    /* The term of the last entry queued; 0 if unknown. */
+    /* The term of the log's last entry, counting entries that still wait to be
+     * written; 0 if unknown. */
     raft_term queue_last_term;
-    /* The index just before the log's first entry, as of the last time that the
-     * log was loaded or replaced by a snapshot. Compaction does not update
-     * it. */
+    /* A request to truncate the log at or below this index is rejected. It is
+     * the index just before the log's first entry. It is set when the log is
+     * loaded or replaced by a snapshot, but not by compaction. */
     raft_index queue_base;
     /* Compaction may delete the entries up to this index. */
     raft_index compact_through;
-    /* True if compact_through has advanced since the writer thread last looked,
-     * so more log entries can be deleted. */
+    /* True if the writer thread should look for old log files to delete,
+     * because a snapshot has made more entries unnecessary. */
     bool wants_compaction;
     /* True if the writer thread should measure the free disk space. */
     bool wants_space_check;
@@ -198,9 +208,12 @@ struct storage {
 
 /* ---- identity.c ------------------------------------------------------ */
 
-/* Reads the "identity" file, or initializes a new directory. An interrupted
- * bootstrap is rolled back. An interrupted move to another cluster is
- * completed, by deleting the old cluster's data. */
+/* Reads the cluster id and server id from the "identity" file, or initializes a
+ * new directory.
+ *
+ * Also cleans up after an unfinished change. If the server was creating a
+ * cluster, the partial data is deleted. If it was moving to another cluster,
+ * the old cluster's data is deleted. */
 int identity_open(struct storage *s, struct storage_error *error);
 /* Durably replaces the "identity" file, and then updates s->identity and
  * s->state to match. */
@@ -223,9 +236,10 @@ int term_record_wal_end(struct storage *s, struct storage_error *error);
 
 /* ---- cluster_identity.c ------------------------------------------------- */
 
-/* Sets aside a file descriptor for storage_finalize_cluster_id(), which must
- * work even if the process runs out of descriptors. Does nothing if the cluster
- * id is already permanent. */
+/* Opens a spare file descriptor if the cluster id is provisional, meaning that
+ * the server may still move to another cluster. With the spare,
+ * storage_finalize_cluster_id() can later make the id permanent even if the
+ * process is out of descriptors. */
 int identity_prepare_finalize(struct storage *s, struct storage_error *error);
 /* Fails if an earlier process started to turn this directory into a new cluster
  * (storage_force_new_cluster()) and did not finish. */
@@ -247,7 +261,7 @@ int rescue_skip(struct storage *s, const struct storage_error *error);
 int wal_tail_recover(struct storage *s, struct segment_reader *reader,
                      struct storage_error *error);
 
-/* ---- Functions that write queued records and track storage failures ------ */
+/* ---- wal_queue.c, wal_batch.c, wal_writer.c and storage.c ---------------- */
 
 /* Frees the queue's buffer, discarding its records. */
 void wal_queue_free(struct wal_queue *queue);
@@ -272,16 +286,17 @@ void wal_writer_stop(struct storage *s);
  * briefly, and returns true if the write should be retried. `waiter` points to
  * the struct storage. */
 bool disk_full_wait(void *waiter, int errno_value);
-/* Called when the disk is full and the write must not wait, as when writing a
- * snapshot. Always returns false, which means "do not retry". If the error is
- * EDQUOT, sets the storage's hit_quota flag. */
+/* The full-disk callback for writes that should fail rather than wait for
+ * space, such as snapshot writes. Always returns false, which tells the caller
+ * not to retry. On EDQUOT, it also sets hit_quota in `waiter`, the struct
+ * storage. */
 bool disk_full_give_up(void *waiter, int errno_value);
 /* Measures the free disk space and updates the statistics. If there is enough
  * space, also creates the "reserve" file, which sets space aside for
  * emergencies. Call it on the writer thread, or before that thread starts. */
 void storage_measure_space(struct storage *s);
-/* Calls storage_measure_space() if the last measurement is out of date: it was
- * made in an earlier second, or 1 MiB has been written since. */
+/* Calls storage_measure_space() if time() has changed, or 1 MiB has been
+ * written, since the last measurement. */
 void storage_measure_space_if_due(struct storage *s);
 
 /* ---- snapshot_*.c ---------------------------------------------------- */
@@ -336,8 +351,8 @@ int snapshots_find(struct storage *s, struct storage_error *error);
 /* Returns true if snapshots_find() found any snapshot file, valid or
  * corrupt. */
 bool snapshots_found(const struct storage *s);
-/* Leaves only the snapshot that was chosen at startup (s->snapshot). Older
- * snapshot files are deleted. A newer file was passed over because it is
+/* Cleans up the snapshot files other than s->snapshot, the one chosen at
+ * startup. Older files are deleted. If there is a newer file, it must be
  * corrupt, so it is renamed to snapshot.damaged. */
 int snapshots_clean_up(struct storage *s, struct storage_error *error);
 /* Deletes all snapshot files, including snapshot.damaged. */

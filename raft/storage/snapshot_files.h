@@ -7,15 +7,13 @@
  * and durable, and older snapshots are then deleted. A leader sends the file
  * byte for byte, so the follower's copy is identical.
  *
- * Typical use:
+ * To write a snapshot, call snapshot_file_create(), then snapshot_file_write()
+ * repeatedly, then snapshot_file_finish(). The last call gives you the
+ * snapshot's metadata, which you report to Raft.
  *
- *     w = snapshot_file_create(s, &metadata, &error);
- *     snapshot_file_write(w, bytes, byte_count, &error);  // repeatedly
- *     snapshot_file_finish(w, &done, &error);  // report `done` to the node
- *
- * Any thread may use a snapshot writer or reader, one thread at a time,
- * concurrently with the WAL's writer thread. Finish or close all of them before
- * storage_close().
+ * These functions may run on any thread, even while the log is being written.
+ * Two threads must not use the same writer or reader at once. Finish or close
+ * every writer and reader before storage_close().
  *
  * On failure, a function returns -1 or NULL and fills in *error. If a snapshot
  * cannot be written, its file is deleted, and the caller may try again. The log

@@ -3,9 +3,9 @@
  * snapshot_find.c - chooses the snapshot to load at startup, and deletes the
  * other snapshot files.
  *
- * The newest snapshot that is not corrupt is chosen. After skipping a corrupt
- * snapshot, the server can start only if its log still holds all entries that
- * the chosen snapshot lacks. wal_find_first_segment() checks that. */
+ * The newest intact snapshot is chosen. Suppose that snapshot 200 is corrupt,
+ * and we fall back to snapshot 100. The server can then start only if its log
+ * still goes back to entry 101. wal_find_first_segment() checks that. */
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
@@ -115,8 +115,9 @@ int snapshots_find(struct storage *s, struct storage_error *error)
             return 0;
         }
         if (error->problem != STORAGE_ECORRUPT) {
-            /* This error is not corruption, so the snapshot may still be valid.
-             * Fail instead of falling back to an older snapshot. */
+            /* We could not read the snapshot, for example because of an I/O
+             * error, but it may be intact. Fall back to an older snapshot only
+             * on corruption. */
             return -1;
         }
         if (s->corrupt_snapshot.problem == 0) {

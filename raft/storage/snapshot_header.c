@@ -14,10 +14,10 @@
  *   48 u32 checksum of the body
  *   52 u32 length of the configuration
  *   56 u32 checksum of the configuration
- *   60 u32 in a backup, a number that identifies the state machine; else 0
+ *   60 u32 a number that identifies the state machine (0 except in backups)
  *
- * The block's own checksum covers the other two checksums, so it serves as the
- * checksum of the whole file. */
+ * The block contains the checksums of the body and the configuration. The
+ * block's own checksum can therefore stand for the whole file. */
 #include <stdlib.h>
 
 #include "raft/base/bytes.h"

@@ -25,12 +25,12 @@ static const char *temporary_name(const struct snapshot_file_writer *w)
     return w->is_received ? "snapshot.received" : "snapshot.new";
 }
 
-/* Ensures that only one snapshot at a time is written under each temporary file
- * name. There are two names: one for this server's own snapshots, and one for
- * snapshots from the leader.
+/* Reserves a temporary file name, so that two snapshots are never written to
+ * the same file. Our own snapshots use one name, and snapshots from the leader
+ * use another.
  *
- * Returns 0 if the caller may now use the name, or EBUSY if the name is in use.
- * Returns EINVAL before storage_load() has been called. */
+ * Returns 0 on success, EBUSY if the name is in use, or EINVAL if the storage
+ * has not been loaded yet. */
 static int claim_temporary_name(struct storage *s, bool is_received)
 {
     (void)pthread_mutex_lock(&s->mutex);
@@ -139,8 +139,9 @@ snapshot_file_receive(struct storage *s, const struct raft_snapshot *metadata,
 {
     struct raft_snapshot announced = *metadata;
 
-    /* Ignore the cluster configuration in `metadata`. The configuration is read
-     * from the snapshot file, once the whole file has arrived. */
+    /* The leader sends the cluster configuration inside the snapshot file, so
+     * we learn it only when the whole file has arrived. Leave it empty until
+     * then. */
     announced.config = (struct raft_config){0};
     if (check_metadata(s, &announced, BLOCK_BYTES, error) != 0 ||
         snapshot_check_space(s, &announced, error) != 0) {
@@ -216,10 +217,11 @@ static int write_header(struct snapshot_file_writer *w,
                       BLOCK_BYTES + (size_t)w->config_bytes, 0, error);
 }
 
-/* If this snapshot was written to replace a corrupt file, checks that it has
- * the original file's checksum. The files must be identical, because a follower
- * may already have part of the original and will get the rest from the
- * replacement. */
+/* Checks a snapshot that was written again to repair a corrupt file. Its
+ * checksum must be the one that the file had before the damage.
+ *
+ * A follower may have received the start of the old file, and will get the rest
+ * from the new file. The two parts must fit together. */
 static int check_rewritten(const struct snapshot_file_writer *w,
                            struct storage_error *error)
 {
@@ -232,10 +234,11 @@ static int check_rewritten(const struct snapshot_file_writer *w,
                         "snapshot can replace it after the next write");
 }
 
-/* Renames the snapshot file to its final name, and deletes older snapshots. If
- * the directory already has a snapshot that is at least as new, the file is
- * deleted instead. The exception is a file that was written to repair the
- * newest snapshot: it replaces the corrupt copy. */
+/* Gives the snapshot file its final name, and deletes older snapshots.
+ *
+ * If we already have this snapshot or a newer one, the file is deleted instead.
+ * However, a file written to repair a corrupt snapshot (w->is_rewritten) does
+ * replace the snapshot with the same index. */
 static int publish(struct snapshot_file_writer *w, struct storage_error *error)
 {
     struct storage *s = w->s;
@@ -255,9 +258,9 @@ static int publish(struct snapshot_file_writer *w, struct storage_error *error)
     atomic_store(&s->hit_quota, false);
     (void)pthread_mutex_lock(&s->mutex);
     s->snapshot_index = index > s->snapshot_index ? index : s->snapshot_index;
-    /* The snapshot was written successfully, so assume that the disk quota is
-     * no longer exceeded. storage_measure_space() sets the flag again if that
-     * is wrong. */
+    /* A whole snapshot has just fit on the disk, so assume that we are under
+     * the quota again. The next storage_measure_space() checks this
+     * assumption. */
     s->stats.is_over_quota = false;
     (void)pthread_mutex_unlock(&s->mutex);
     snapshots_remove_before(&w->disk, snapshot_newest(s));

@@ -15,8 +15,10 @@ struct snapshot_file_writer {
     /* True once a received file has been verified against the leader's
      * metadata. */
     bool is_checked;
-    /* True if this snapshot replaces a corrupt file, in which case its checksum
-     * must equal rewritten_checksum. */
+    /* True if we are writing a snapshot again because its file became corrupt.
+     * The new file must match the original, whose checksum is
+     * rewritten_checksum, because a follower may already have part of the
+     * original. */
     bool is_rewritten;
     uint32_t rewritten_checksum;
     struct raft_snapshot metadata;

@@ -24,10 +24,9 @@ static int fail_directory(struct storage_error *error, const struct disk *d,
 /* Rejects a data directory that other users can write to, because they could
  * alter the term, vote and log.
  *
- * There is one exception, because Kubernetes makes a volume group-writable at
- * each mount. If we own a directory that is group-writable but not
- * world-writable, we remove the group's and others' permissions and accept
- * it. */
+ * A directory of our own that is merely group-writable is made private instead.
+ * Kubernetes needs this, because it makes a volume group-writable at each
+ * mount. */
 static int check_mode(struct storage *s, struct storage_error *error)
 {
     const struct disk *d = &s->disk;
@@ -247,13 +246,13 @@ static int load(struct storage *s, struct raft_start *start,
     if (found < 0 && rescue_skip(s, error) != 0) {
         return -1;
     }
-    /* Load the snapshot's metadata and the log. Then store the log's end
-     * position in the "term" file, as proof that all loaded entries are
-     * durable.
+    /* Load the snapshot's metadata and the log. Then note where the log ends,
+     * in the separate "term" file.
      *
-     * Raft may now acknowledge these entries, so they must never be lost
-     * silently. Without the proof, a later startup could mistake a damaged
-     * entry for an interrupted write, and discard it. */
+     * Raft may now acknowledge the loaded entries, so they must never be lost
+     * silently. Suppose that the last one is damaged later. Without the note,
+     * the next startup would take it for an interrupted write, and discard
+     * it. */
     if (snapshots_find(s, error) != 0 || wal_load(s, error) != 0 ||
         term_record_wal_end(s, error) != 0) {
         return -1;

@@ -8,21 +8,21 @@
  * this). It does so through the operations in file_ops.h, so that tests can
  * substitute a disk that loses data.
  *
- * Typical use:
+ * A server uses these functions in this order:
  *
- *     s = storage_open(directory, &file_ops_posix, NULL, &error);
- *     // first start only: storage_bootstrap_cluster(), storage_join_cluster()
- *     storage_load(s, &start, &error);
- *     storage_start_writer(s, &listener, &error);
- *     parts.storage = storage_interface(s);
- *     node = raft_node_create(&settings, &parts);
- *     raft_node_start(node, &start);
- *     storage_loaded_free(s);  // the node has copied what it needs
- *     storage_flush(s);        // now, and after each batch of inputs
- *     ...
- *     storage_close(s);
+ * 1. storage_open() opens the directory.
+ * 2. On the first start only, storage_bootstrap_cluster() or
+ *    storage_join_cluster() gives the directory a cluster.
+ * 3. storage_load() reads the saved state.
+ * 4. storage_start_writer() starts the thread that writes to disk.
+ * 5. storage_interface() returns the callbacks for raft_node_create().
+ * 6. storage_loaded_free() frees the saved state, once raft_node_start() has
+ *    copied it.
+ * 7. storage_flush() starts the queued writes. Call it now, and after each
+ *    batch of inputs.
+ * 8. storage_close() closes the directory.
  *
- * Call these functions from one thread at a time, normally the node's thread.
+ * Call them from one thread at a time, normally the thread that runs Raft.
  *
  * On failure, a function returns -1 or NULL and fills in *error. A failure
  * never destroys durable data, and never makes incomplete data look
@@ -85,11 +85,12 @@ struct storage_settings {
     bool is_rescue;
 };
 
-/* Opens and locks a data directory. A missing directory is created with mode
- * 0700, and a new directory gets a random server id.
+/* Opens and locks a server's data directory, creating it with mode 0700 if
+ * necessary. On first use, chooses a random id for the server and stores it
+ * there.
  *
- * A world-writable directory is rejected. A group-writable directory is made
- * private if this user owns it, and is rejected otherwise.
+ * Fails if other users can write to the directory. As an exception, a directory
+ * of our own that is merely group-writable is made private.
  *
  * `ops` must stay valid until storage_close(). `directory` is copied.
  * `settings` may be NULL for the defaults. */
@@ -97,8 +98,8 @@ struct storage *storage_open(const char *directory, const struct file_ops *ops,
                              const struct storage_settings *settings,
                              struct storage_error *error);
 
-/* Returns true if storage_open() found the directory group-writable and made it
- * private. */
+/* Returns true if the data directory was group-writable when it was opened. In
+ * that case, storage_open() has removed the group's access. */
 bool storage_was_open_to_group(const struct storage *s);
 
 /* Lets the writer thread finish the queued writes, stops that thread, and
@@ -119,23 +120,28 @@ const struct storage_identity *storage_identity(const struct storage *s);
  * stays open until storage_close(). */
 int storage_lock_handle(const struct storage *s);
 
-/* Durably records `name` as the state machine's name in the "identity" file.
- * Does nothing if the name is unchanged. The Raft node's thread may call this
- * while the writer thread runs. After a failure, the file holds either the old
- * name or the new one. */
+/* Durably stores the state machine's name in the data directory. Does nothing
+ * if the name is unchanged. After a failure, the directory holds either the old
+ * name or the new one.
+ *
+ * The thread that runs Raft may call this even while the log is being written
+ * in the background. */
 int storage_set_machine_name(struct storage *s, const char *name,
                              struct storage_error *error);
 
 /* Loads the term, the vote, the log and the newest snapshot's metadata into
  * *start. The loaded data is valid until storage_loaded_free().
  *
- * Corrupt data makes the call fail with STORAGE_ECORRUPT, with two exceptions.
- * Invalid records from the log's last write are discarded, because a crash
- * probably interrupted that write. A corrupt snapshot is skipped if an older
- * snapshot or the log can replace it.
+ * Fails with STORAGE_ECORRUPT if data is corrupt, except in two cases:
  *
- * The call fails with STORAGE_EIO and an errno_value of 0 if an earlier process
- * left storage_force_new_cluster() unfinished. */
+ * - Invalid records from the log's last write are discarded, because a crash
+ *   probably interrupted that write.
+ * - A corrupt snapshot is skipped if an older snapshot or the log can replace
+ *   it.
+ *
+ * Also fails if a crash left disaster recovery half done (see
+ * storage_force_new_cluster()). The error is then STORAGE_EIO, with errno_value
+ * 0. */
 int storage_load(struct storage *s, struct raft_start *start,
                  struct storage_error *error);
 /* Frees the log entries that storage_load() read into memory. */
@@ -147,8 +153,9 @@ void storage_loaded_free(struct storage *s);
 struct storage_torn_tail {
     char file[32];
     uint32_t offset;
-    /* The length of the discarded data, not counting trailing zeros; 0 if
-     * nothing was discarded. */
+    /* How many invalid bytes startup discarded from the end of the log; 0 if
+     * none. Trailing zeros do not count, because a log file's unused space is
+     * filled with zeros. */
     uint32_t byte_count;
 };
 
@@ -167,15 +174,15 @@ const struct storage_error *storage_corrupt_snapshot(const struct storage *s);
 int storage_join_cluster(struct storage *s, uint64_t cluster_id,
                          struct storage_error *error);
 
-/* Creates a new cluster in a directory that belongs to no cluster yet. Call
- * this before storage_load().
+/* Creates a new cluster in a directory that has none yet. Call this before
+ * storage_load().
  *
- * Durably stores `first` as log entry 1, sets the current term to 1, and stores
- * the cluster id. If a crash interrupts these steps, the next startup undoes
- * them.
+ * Durably stores the cluster id, sets the term to 1, and makes `first` log
+ * entry 1. If a crash interrupts the call, the next startup undoes it.
  *
- * If is_provisional is true, the server may still leave this cluster for
- * another, until storage_finalize_cluster_id() is called. */
+ * Set is_provisional if the server may yet find another cluster that it should
+ * join instead. storage_switch_cluster() is then allowed, until
+ * storage_finalize_cluster_id() makes the id permanent. */
 int storage_bootstrap_cluster(struct storage *s, uint64_t cluster_id,
                               const struct raft_entry *first,
                               bool is_provisional, struct storage_error *error);
@@ -187,9 +194,11 @@ int storage_bootstrap_cluster(struct storage *s, uint64_t cluster_id,
  *   2. Write a snapshot with this server as the only member (snapshot_files.h).
  *   3. Call storage_join_cluster() with the new cluster id.
  *
- * After a crash before step 3, the next startup undoes these steps. After step
- * 3, the server may still leave the new cluster for another, until
- * storage_finalize_cluster_id() is called. */
+ * After a crash before step 3, the next startup undoes these steps.
+ *
+ * Several servers may restore the same backup, and must then end up in one
+ * cluster. So storage_switch_cluster() is allowed afterwards, until
+ * storage_finalize_cluster_id() makes the id permanent. */
 int storage_bootstrap_from_snapshot(struct storage *s,
                                     struct storage_error *error);
 
@@ -202,17 +211,18 @@ int storage_bootstrap_from_snapshot(struct storage *s,
  * call fails, the server must stop. */
 int storage_finalize_cluster_id(struct storage *s, struct storage_error *error);
 
-/* Moves this server to the cluster with the given id. The server keeps its
- * server id, but loses its log, snapshots, term and vote.
+/* Abandons the cluster that this server has just created, and joins the cluster
+ * with the given id. The server keeps its server id, but loses its log,
+ * snapshots, term and vote.
  *
- * The call stops the writer thread and durably stores the new cluster id.
- * Afterwards, call only storage_close(). The next storage_open() deletes the
- * old data.
+ * The call stops the writer thread and durably stores the new id. Afterwards,
+ * call only storage_close(). The next storage_open() deletes the old data.
  *
- * Fails with EEXIST if the current cluster id is permanent (see
- * storage_finalize_cluster_id()). Fails with EINVAL if cluster_id is 0 or the
- * current id. These two errors change nothing. After any other error, the
- * server must stop. */
+ * Two errors change nothing; after any other, the server must stop:
+ *
+ * - EEXIST: the server may no longer leave its cluster (see
+ *   storage_finalize_cluster_id()).
+ * - EINVAL: cluster_id is 0 or the current id. */
 int storage_switch_cluster(struct storage *s, uint64_t cluster_id,
                            struct storage_error *error);
 
@@ -228,8 +238,8 @@ int storage_switch_cluster(struct storage *s, uint64_t cluster_id,
  *
  * Each step is durable on return. The writer thread must not be running.
  *
- * After a crash between the steps, start again at step 1. Until then,
- * storage_load() rejects the directory.
+ * After a crash between the steps, the new process must start again at step 1.
+ * If it skips that step, storage_load() fails.
  *
  * Fails with EINVAL, changing nothing, if the directory is uninitialized or if
  * cluster_id is 0 or the old cluster's id. */
@@ -245,10 +255,10 @@ int storage_new_cluster_ready(struct storage *s, struct storage_error *error);
  * was skipped. It belongs to `s`. */
 const char *storage_skipped(const struct storage *s);
 
-/* Returns the functions through which the Raft node writes to this storage
- * (raft/node/storage.h). They only add each write to a queue, which the writer
- * thread writes to disk. If that thread is not running, call
- * storage_write_queued() to write the queue. */
+/* Returns the callbacks that Raft uses to save its log, term and vote
+ * (raft/node/storage.h). They only queue each change in memory; a background
+ * thread then puts it on disk. If you have not started that thread, call
+ * storage_write_queued() to save the queued changes. */
 struct raft_storage storage_interface(struct storage *s);
 
 /* Wakes the writer thread if any writes are queued. Call this once after
@@ -297,17 +307,16 @@ struct storage_stats {
     uint64_t records;
     uint64_t bytes_written;
     uint64_t log_bytes; /* total size of the WAL's files */
-    /* The size of the WAL's files at startup, not counting the zeros that fill
-     * the unused end of the newest file. */
+    /* The bytes in use in the log files at startup. This leaves out the space
+     * that is preallocated at the end of the newest file. */
     uint64_t loaded_bytes;
     /* An estimate of the bytes that will be free on the file system once all
      * queued writes are done. It is 0 while a write waits for disk space or a
      * quota is exceeded, and -1 if unknown. */
     int64_t free_space;
     /* True if a disk quota is exhausted, even if the file system reports free
-     * space. The flag is set when a write fails with EDQUOT, including a write
-     * to the file that sets aside emergency space. Writing a snapshot
-     * successfully clears the flag. */
+     * space. Set when a write to the data directory fails with EDQUOT. Cleared
+     * by the next successful snapshot, which lets old log files be deleted. */
     bool is_over_quota;
 };
 

@@ -26,12 +26,13 @@ enum record_type {
     RECORD_ENTRY = 1,
     /* Deletes the entry at `index` and all entries after it. */
     RECORD_TRUNCATE = 2,
-    /* A record that has no effect. It is accepted because older releases wrote
-     * it at the end of the log. */
+    /* An empty record with which older releases marked the end of the log. We
+     * no longer write it, and we skip it when loading. */
     RECORD_MARK = 3,
     /* RECORD_HARD_STATE and RECORD_RESET appear only in the in-memory queue of
      * writes, never in a WAL file. */
-    /* Saves the term and vote. The record's `index` field holds voted_for. */
+    /* Saves the term and vote. A record has no field for a vote, so voted_for
+     * is put in the otherwise unused `index` field. */
     RECORD_HARD_STATE = 4,
     /* Discards the whole log, because a snapshot replaces it. The record's
      * index and term are those of the last entry in the snapshot. */
@@ -56,13 +57,14 @@ struct record {
  * header and padding. */
 size_t record_bytes(uint32_t length);
 /* Encodes a record and its payload into the buffer `at`, which must hold
- * record_bytes(record->length) bytes. The checksums, the segment number and the
- * `durable` field are left as zero, for record_finish() to fill in. */
+ * record_bytes(record->length) bytes. Some header fields, such as the
+ * checksums, stay zero until record_finish() fills them in. */
 void record_encode(uint8_t *at, const struct record *record,
                    const void *payload);
-/* Completes an encoded record just before it is written. Adds the segment's
- * number, the checksums, and `durable`: how much of the segment has been
- * fsynced. */
+/* Fills in the rest of the record header at `at`, including the checksums, just
+ * before the record is written. The other arguments describe the log file that
+ * will hold the record: its checksum seed, its number, and how many of its
+ * bytes have been fsynced. */
 void record_finish(uint8_t *at, uint32_t salt, uint32_t segment,
                    uint32_t durable);
 /* Decodes the record header at `at` without verifying its checksum. This also
@@ -82,9 +84,12 @@ struct segment {
     struct disk_file file;
     /* The segment's number, from 1; 0 if no segment is open yet. */
     uint32_t number;
-    /* A random seed for the checksum of each record header. After a crash,
-     * startup searches the end of the segment for valid headers. The seed keeps
-     * a client from forging such a header inside a stored value. */
+    /* A random seed for the checksum of each record header, which keeps clients
+     * from forging a header.
+     *
+     * Startup scans the bytes after a damaged record for valid headers, and
+     * those bytes include client data. A forged header there could make an
+     * interrupted write look like corruption. */
     uint32_t salt;
     uint32_t end;    /* the file offset for the next record */
     uint32_t synced; /* the file is durable up to this offset */
@@ -154,7 +159,7 @@ struct closed_segments {
     struct closed_segment *at;
     size_t count;
     size_t capacity;
-    uint64_t byte_count; /* the total size of these segments */
+    uint64_t byte_count; /* the total size of all files in this list */
 };
 
 /* Frees the list's memory and leaves the list empty. Deletes no files. */
@@ -175,24 +180,21 @@ bool wal_compact_one(struct storage *s);
  * startup. */
 int wal_remove_other_segments(struct storage *s, uint32_t first, uint32_t last,
                               struct storage_error *error);
-/* Finds the oldest WAL segment that must be loaded. The search goes backward
- * from the newest segment. It stops at a gap in the numbering, or at a segment
- * that marks all older ones as obsolete.
+/* Finds the oldest log file (segment) that must be loaded, and stores its
+ * number in *number; 0 means that there is no log. Segments before a gap in the
+ * numbering are left out. So are those that a later segment marks as obsolete.
  *
- * On success, *number is the segment's number, or 0 if there is no log.
- *
- * Fails if a segment header is corrupt, or if log entries are missing. On
- * failure, *number is the segment to pass to wal_skip_corrupt(), or 0 if
- * skipping segments cannot help. */
+ * Fails if a segment header is corrupt, or if log entries are missing. *number
+ * then identifies the faulty segment, for wal_skip_corrupt(). It is 0 if the
+ * log cannot be repaired by leaving segments out. */
 int wal_find_first_segment(struct storage *s, uint32_t *number,
                            struct storage_error *error);
-/* Lets disaster recovery (s->is_rescue) load the log despite corruption at
- * segment `number`. If the snapshot covers the corrupt part, only the segments
- * after that part will be loaded. Otherwise only the segments before `number`
- * will be loaded.
+/* Called when loading has failed at log file (segment) `number`. During
+ * disaster recovery, excludes the corrupt part of the log and returns 0, so
+ * that the caller can retry loading. Returns -1 if the error cannot be skipped.
  *
- * Returns 0 if the caller should load the log again, or -1 if the error cannot
- * be skipped. */
+ * If the snapshot covers the corrupt part, we keep the segments after it.
+ * Otherwise we keep the segments before `number`. */
 int wal_skip_corrupt(struct storage *s, uint32_t number,
                      const struct storage_error *error);
 

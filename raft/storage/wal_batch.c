@@ -5,17 +5,17 @@
  * The WAL uses group commit. All records that are queued during one write to
  * disk form the next batch. A batch normally takes one write and one fsync.
  *
- * A change of term or vote costs extra fsyncs, because it goes to a separate
- * file. To keep the writes in order across a crash, the records before the
- * change are fsynced first. The cost is acceptable because elections are
- * rare. */
+ * The term and vote go to a separate file. Before writing that file, we fsync
+ * all earlier log records, so that a crash cannot reorder the writes. The extra
+ * fsyncs are acceptable because elections are rare. */
 #include <errno.h>
 
 #include "raft/storage/internal.h"
 
-/* Tracks the progress through a batch of records. The records before offset
- * `run` have been written. Those from `run` to `at` have been given their
- * checksums, and are waiting to be written. */
+/* Tracks the progress through a batch of records, with two offsets into the
+ * batch. Records before cursor.run have been written. Records between
+ * cursor.run and cursor.at have their checksums, and are waiting to be
+ * written. */
 struct cursor {
     uint8_t *bytes;
     size_t byte_count;
@@ -37,9 +37,9 @@ static int write_run(struct storage *s, struct cursor *cursor,
     return segment_sync(&s->disk, segment, error);
 }
 
-/* The record at the cursor saves the term and vote. Returns true if the very
- * next record saves them again, in which case the first record can be
- * skipped. */
+/* Returns true if the current record can be skipped, because the very next
+ * record saves a newer term and vote. Call this only when the current record is
+ * a RECORD_HARD_STATE. */
 static bool is_superseded(const struct cursor *cursor)
 {
     const size_t next = cursor->at + RECORD_HEADER_BYTES;
@@ -139,9 +139,8 @@ static int write_record(struct storage *s, struct cursor *cursor,
 static int write_all(struct storage *s, struct cursor *cursor,
                      struct storage_error *error)
 {
-    /* Keep a spare file descriptor open, so that we can still create files if
-     * the process runs out of descriptors. The previous spare may have been
-     * used up. */
+    /* Make sure that a spare file descriptor is open. If the process runs out
+     * of descriptors, closing the spare frees one for a new file. */
     if (disk_keep_spare(&s->disk, error) != 0) {
         return -1;
     }
@@ -167,9 +166,9 @@ int storage_failed(struct storage *s, const struct storage_error *error)
     return -1;
 }
 
-/* Moves all queued records to s->batch, to be written next. This swaps the two
- * buffers, so the queue reuses the previous batch's memory. Fails if an earlier
- * write has failed. */
+/* Takes all queued records as the next batch to write, by swapping s->queue
+ * with s->batch. The queue is then empty, and reuses the previous batch's
+ * memory. Fails if an earlier write has failed. */
 static int take_queue(struct storage *s, struct storage_error *error)
 {
     enum { KEPT_BYTES = 1 << 20 };

@@ -108,9 +108,8 @@ static int note_number(void *context, const char *name)
 
 /* Deletes the segment files numbered below `first` or above `last`.
  *
- * The loop visits each segment number only once, from the highest down. It
- * cannot simply repeat until the files are gone, because a dry run of a
- * recovery only pretends to delete them
+ * The loop visits each number only once, from the highest down. It therefore
+ * ends even in a dry run, where deleting a file does nothing
  * (net/replica/recovery/dry_run_files.c). */
 int wal_remove_other_segments(struct storage *s, uint32_t first, uint32_t last,
                               struct storage_error *error)
@@ -271,9 +270,11 @@ int wal_skip_corrupt(struct storage *s, uint32_t number,
     if (number == 0 || rescue_skip(s, error) != 0) {
         return -1;
     }
-    /* The corruption is either in segment `number` or at the end of the
-     * previous segment. Try to start the log after the corruption: first at
-     * segment `number`, then at the next segment. */
+    /* Try to drop the start of the log, up to and including the corruption.
+     * That loses nothing if the snapshot covers the dropped entries.
+     *
+     * The corruption may be at the end of the previous segment, so first try
+     * starting at `number`. Failing that, try the next segment. */
     for (uint32_t at = number; at <= number + 1; at++) {
         if (at > s->first_segment && can_begin_at(s, at)) {
             s->first_segment = at;
@@ -285,9 +286,9 @@ int wal_skip_corrupt(struct storage *s, uint32_t number,
     }
     s->first_segment = 0;
     s->last_segment = search.found;
-    /* The "term" file names a segment that must exist, so that startup can
-     * detect lost segments. Turn that check off, because we may have just
-     * dropped that segment from the log on purpose. */
+    /* We have just dropped segment `number` and all later ones, on purpose.
+     * Forget which segment was the newest, or check_last() would report it as
+     * lost. */
     s->durable_segment = 0;
     return 0;
 }

@@ -193,10 +193,10 @@ static void replay_record(struct loaded_wal *loaded,
     loaded->record_count++;
     if (record->type == RECORD_TRUNCATE &&
         record->index < loaded->first_index) {
-        /* This record truncates the log at an index before the first loaded
-         * entry. That is possible because compaction has since deleted the
-         * older segments. Drop all loaded entries, and continue the log from
-         * record->index. A snapshot covers the entries before that index. */
+        /* The truncation reaches back into a log file that compaction has since
+         * deleted. For example, loading began at entry 100, and this record
+         * deletes everything from entry 90. Drop all loaded entries, and
+         * continue from 90. A snapshot covers the entries before that. */
         loaded->first_index = record->index;
         loaded->count = 0;
     } else if (record->type == RECORD_TRUNCATE) {
@@ -248,10 +248,9 @@ static int replay(struct storage *s, struct segment_reader *reader,
     return 0;
 }
 
-/* Called when loading reaches a new segment. For the first segment, sets the
- * index at which the loaded log starts. For each later segment, adds the
- * previous one (`before`) to s->closed, the list of segments that are no longer
- * written to. */
+/* Does the bookkeeping when loading reaches a new log file (segment). The
+ * previous file, `before`, goes on the list of finished files, s->closed. If
+ * there is no previous file, the new one determines the log's first index. */
 static int close_previous_segment(struct storage *s,
                                   const struct segment_reader *before,
                                   const struct segment_reader *reader,

@@ -4,11 +4,11 @@
  * payload, and zero padding to a multiple of 8 bytes. The header's fields, by
  * byte offset:
  *
- *    0 u32 checksum of bytes 4..39, seeded with the segment's salt
+ *    0 u32 checksum of bytes 4..39, with a random seed per file (the salt)
  *    4 u32 checksum of the payload
  *    8 u32 payload length
  *   12 u8  record type, u8 entry type, u16 zero
- *   16 u32 segment number
+ *   16 u32 number of the log file (segment) that holds the record
  *   20 u32 offset up to which the segment was durable before this write
  *   24 u64 term
  *   32 u64 log index; for a truncation, the first entry to delete

@@ -29,8 +29,8 @@ enum {
     SALT_AT = 20,
     PREVIOUS_END_AT = 24,
     FIRST_INDEX_AT = 32,
-    /* The offset of a flag that marks all older segments as obsolete. In a file
-     * of format version 1, this field is always zero. */
+    /* The offset, in a log file's header, of the flag that marks all older log
+     * files as obsolete. Format version 1 never sets the flag. */
     IS_RESET_AT = 40
 };
 
@@ -179,8 +179,8 @@ int segment_preallocate(struct disk *d, struct segment *segment,
     const uint32_t to = preallocation_end(segment->zeroed, segment_bytes);
 
     if (disk_write_zeros(d, &segment->file, segment->zeroed, to, error) != 0) {
-        /* A full disk is not an error here, because preallocation is
-         * optional. */
+        /* A full disk is not an error here. Writing zeros in advance only makes
+         * later fsyncs faster, and the log works without them. */
         return storage_is_full(error) ? 0 : -1;
     }
     segment->zeroed = to;

@@ -6,13 +6,14 @@
  * written when the server crashed. It was never acknowledged, so it can be
  * discarded. A corrupt record was damaged after its fsync, and is an error.
  *
- * A record counts as corrupt if any of these shows that it had been fsynced:
+ * To tell the two apart, we look for proof that the invalid record had been
+ * fsynced. Three places can hold that proof:
  *
- *   - The next segment's header, which says where this segment's records end.
- *   - A later record, which says how much of the file had been fsynced.
- *   - The "term" file, which also records how much of the WAL had been fsynced.
+ *   - The next segment's header says where this segment's records end.
+ *   - Each later record says how much of the file had been fsynced.
+ *   - The "term" file says how much of the WAL had been fsynced.
  *
- * Any other invalid record is assumed to be torn. That can be wrong, because
+ * Without proof, we assume that the record is torn. That can be wrong, because
  * after a crash nothing shows whether the very last write was fsynced. The
  * caller must therefore warn about discarded data (storage_torn_tail()). */
 #include <stdio.h>
@@ -34,8 +35,9 @@ bool segment_reader_is_corrupt(const struct segment_reader *reader)
     return false;
 }
 
-/* Returns true if the "term" file, or a later record in this segment, shows
- * that the data after the last valid record had been fsynced. */
+/* Returns true if the log is known to have been fsynced beyond reader->at,
+ * where replay stopped. The proof can come from the "term" file, or from an
+ * intact record header further on in this file. */
 static bool is_named_durable(const struct storage *s,
                              const struct segment_reader *reader)
 {
@@ -73,10 +75,11 @@ static void note_torn(struct storage_torn_tail *torn,
 }
 
 /* Truncates the segment after its last valid record, to remove the remains of
- * an interrupted write. Those remains may include intact records, because a
- * disk can store the parts of a write in any order. If new records later ended
- * exactly where such a stale record starts, the next startup would replay the
- * stale record too. */
+ * an interrupted write.
+ *
+ * Overwriting the remains later would not be enough. Suppose that a write of
+ * records A and B tore A but left B intact. If a new record of A's size then
+ * replaced A, the next startup would also replay the stale B. */
 static int truncate_tail(struct disk *d, struct segment *segment,
                          const struct segment_reader *reader,
                          struct storage_error *error)
@@ -102,8 +105,8 @@ static int write_last_batch_again(struct disk *d, const struct segment *segment,
     const uint32_t from = reader->last.durable;
 
     if (reader->last_at == 0) {
-        /* The segment has no records to write again, and its header was fsynced
-         * when the segment was created. */
+        /* The segment holds only its header, which was fsynced when the file
+         * was created. So everything is already on disk. */
         return 0;
     }
     if (disk_write(d, &segment->file, reader->bytes + from, segment->end - from,

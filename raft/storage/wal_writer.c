@@ -53,7 +53,8 @@ static int preallocate(struct storage *s, bool *is_full,
 {
     const uint32_t before = s->segment.zeroed;
 
-    /* Preallocation is optional, so do not wait for disk space. */
+    /* If the disk is full, give up instead of waiting for space. Extending the
+     * log file in advance is only an optimization. */
     s->disk.wait_for_space = NULL;
     const int result =
         segment_preallocate(&s->disk, &s->segment, s->segment_bytes, error);
@@ -102,8 +103,8 @@ static void *write_until_stopped(void *self)
             break;
         }
         s->listener.written(s->listener.self, done, NULL);
-        /* A write has succeeded, so the disk may no longer be full. Let the
-         * loop try again to preallocate space in the segment file. */
+        /* The write succeeded, so perhaps the disk has room again. Allow
+         * another attempt to preallocate space in the log file. */
         is_full = false;
         storage_measure_space_if_due(s);
     }
