@@ -20,8 +20,10 @@
 struct net_select_set {
     fd_set *readable;
     fd_set *writable;
-    size_t block_count; /* the number of fd_sets in each of the two arrays */
-    int fd_limit;       /* one more than the highest descriptor in the set */
+    /* The length of the arrays `readable` and `writable`. Each element is an
+     * fd_set, which covers FD_SETSIZE descriptors. */
+    size_t block_count;
+    int fd_limit; /* one more than the highest descriptor in the set */
 };
 
 /* Empties the set, but keeps its memory. */

@@ -246,8 +246,8 @@ void net_wake_write(const struct net_wake_fds *fds)
 {
     const int saved = errno;
 
-    /* A failed write is harmless: a full pipe is already readable, so select()
-     * wakes up anyway. */
+    /* Write one byte to the pipe to wake up select(). The write fails if the
+     * pipe is full, but then select() wakes up anyway. */
     const ptrdiff_t ignored = write(fds->write_fd, "", 1);
 
     (void)ignored;

@@ -32,9 +32,12 @@ const char *net_address_text(const struct net_address *address,
 /* Returns the monotonic time (net/clock.h) in milliseconds. */
 uint64_t net_clock_ms(void);
 
-/* These three functions return a non-blocking socket that the caller must
- * close, or -1 with errno set. Where TCP_USER_TIMEOUT exists, a connection
- * fails if its data goes unacknowledged for `silence_ms`. */
+/* net_listen_on(), net_connect_to() and net_accept_from() return a non-blocking
+ * socket that the caller must close, or -1 with errno set.
+ *
+ * The last two take a timeout, `silence_ms`. The connection fails if sent data
+ * goes unacknowledged for that long. This works only where TCP_USER_TIMEOUT
+ * exists. */
 int net_listen_on(const struct net_address *address);
 int net_connect_to(const struct net_address *address, uint32_t silence_ms);
 int net_accept_from(int listen_fd, struct net_address *address,
@@ -42,8 +45,8 @@ int net_accept_from(int listen_fd, struct net_address *address,
 
 /* Returns the result of a non-blocking connect(): 0 or an errno value.
  *
- * A socket that dials an unused local port can, by chance, get that same port
- * and connect to itself. This is reported as ECONNREFUSED. */
+ * In rare cases, TCP connects a socket to itself when nothing listens on the
+ * local port that it dialed. This function reports that as ECONNREFUSED. */
 int net_connect_result(int fd);
 
 /* Like send(), but never raises SIGPIPE. */
@@ -57,9 +60,9 @@ size_t net_unacknowledged_bytes(int fd);
  * received data. Returns false on systems that cannot report this. */
 bool net_was_silent(int fd, uint32_t milliseconds);
 
-/* Returns true if the connection's most recent data was sent by us, rather than
- * received. The times compared are accurate to a few milliseconds. Returns true
- * on systems that cannot report this. */
+/* Returns true if we have sent data on this connection since we last received
+ * any. It compares the kernel's timestamps, which are accurate to a few
+ * milliseconds. Returns true on systems that cannot report this. */
 bool net_sent_since_receive(int fd);
 
 /* Returns true if this errno value only means that the call should be retried
@@ -73,7 +76,8 @@ struct net_wake_fds {
     int write_fd;
 };
 
-/* Creates the pipe. Returns 0 on success and -1 on failure. */
+/* Creates a pipe for waking up select(), and stores its two ends in *fds.
+ * Returns 0 on success and -1 on failure. */
 int net_wake_open(struct net_wake_fds *fds);
 
 /* Closes whichever ends of the pipe are open. */

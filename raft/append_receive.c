@@ -11,8 +11,9 @@
 static void truncate_from(struct raft *r, raft_index from,
                           struct raft_effects *out)
 {
-    /* Assert that no committed entry is deleted (Leader Completeness,
-     * Fig3:LC). */
+    /* Assert that no committed entry is deleted. The leader has every committed
+     * entry, so none can conflict with its log (Leader Completeness in Figure
+     * 3, rule Fig3:LC). */
     raft_check_uncommitted(r, from);
     raft_log_truncate_from(&r->log, from);
     r->durable_index = raft_min(r->durable_index, from - 1);
@@ -81,10 +82,11 @@ void raft_follow_leader(struct raft *r, raft_server_id leader_id,
     raft_reset_election_timer(r, out);
 }
 
-/* Returns true if we already have the entry with this index and term. A
- * compacted entry counts without a term check. Such an entry is committed, so
- * the leader's entry at that index must be the same (Leader Completeness,
- * Fig3:LC). */
+/* Returns true if we already have the entry with this index and term.
+ *
+ * For an index that our snapshot covers, returns true without comparing terms.
+ * That entry is committed, so the leader has the same one (Leader Completeness
+ * in Figure 3, rule Fig3:LC). */
 static bool is_known(const struct raft *r, raft_index index, raft_term term)
 {
     const raft_index base = r->log.base_index;
@@ -148,12 +150,11 @@ static enum raft_error take_entries(struct raft *r,
     return RAFT_OK;
 }
 
-/* Returns the match_index to report in a successful reply. Normally that is the
- * index of the request's last entry.
+/* Returns the match_index to report in a successful reply. For a request with
+ * entries, that is the index of its last entry.
  *
- * A reply cannot be sent until the entries that it acknowledges are on our
- * disk. A heartbeat should be answered at once, so its reply acknowledges only
- * entries that are already on disk. */
+ * For a heartbeat, we report only entries that are already on our disk.
+ * Reporting more would delay the reply until they were written. */
 static raft_index proven_match(const struct raft *r,
                                const struct raft_append_entries *ae)
 {

@@ -10,9 +10,11 @@
 #include "raft/internal.h"
 
 /* Sends a follower one AppendEntries request with entry_count entries, starting
- * at its next_index. The request's `entries` pointer is left unset, because a
- * later append in this raft_step() could reallocate the log.
- * raft_attach_entries() sets the pointer at the end of the step. */
+ * at its next_index.
+ *
+ * The message is only queued in *out, and its `entries` pointer is not set yet.
+ * The log could still grow and move in memory before raft_step() returns.
+ * raft_attach_entries() therefore sets the pointer last. */
 static void send_append(struct raft *r, size_t slot, size_t entry_count,
                         struct raft_effects *out)
 {
@@ -225,16 +227,16 @@ static raft_index next_try(const struct raft *r,
     return raft_min(one_back, ours > 0 ? ours + 1 : result->conflict_index);
 }
 
-/* Returns true if the leader should ignore a rejection of AppendEntries. The
- * leader acts only on a rejection of its latest request, or of another request
- * that is still in flight (pipelining). Other rejections are out of date. */
+/* Returns true if a follower's rejection of AppendEntries is out of date, so
+ * that the leader should ignore it. A rejection is current only if it answers
+ * the latest request, or an earlier one whose reply we are still awaiting. */
 static bool is_stale_refusal(const struct raft *r, size_t slot,
                              raft_index prev_log_index)
 {
     if (prev_log_index == 0 || prev_log_index > raft_log_last_index(&r->log)) {
-        /* No correct follower sends such a rejection, so ignore it. A request
-         * with prev_log_index 0 always passes the consistency check. A request
-         * with prev_log_index beyond our log is never sent. */
+        /* Ignore an impossible rejection. A follower always accepts
+         * prev_log_index 0, and we never send a prev_log_index beyond the end
+         * of our log. */
         return true;
     }
     if (raft_progress_confirmed_since(r, slot, prev_log_index)) {
@@ -247,12 +249,11 @@ static bool is_stale_refusal(const struct raft *r, size_t slot,
 }
 
 /* Handles a rejected AppendEntries request by lowering the follower's
- * next_index. The leader then sends one request at a time until a request
- * succeeds.
+ * next_index. The leader then sends one request at a time until one succeeds.
  *
- * We normally keep next_index above match_index, because the logs match up to
- * there. But a follower that rejects an index it had acknowledged may have lost
- * entries. In that case next_index may drop as low as 1. */
+ * next_index normally stays above match_index, because the logs match up to
+ * there. The exception is a follower that has lost acknowledged entries, for
+ * example to disk damage. Then next_index may drop as low as 1. */
 static void take_refusal(struct raft *r, size_t slot,
                          const struct raft_append_entries_result *result,
                          struct raft_effects *out)

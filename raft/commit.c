@@ -3,9 +3,8 @@
  * commit.c - how a leader commits entries, and how every server applies them
  * (sections 5.3 and 5.4.2, Figure 8).
  *
- * A follower learns its commit_index from the leader: see AE_5 in
- * append_receive.c.
- */
+ * A follower learns its commit_index from the leader, in step 5 of
+ * AppendEntries (rule AE_5 in append_receive.c). */
 #include "raft/internal.h"
 
 bool raft_own_term_is_committed(const struct raft *r)
@@ -13,20 +12,20 @@ bool raft_own_term_is_committed(const struct raft *r)
     return raft_log_term_at(&r->log, r->commit_index) == r->current_term;
 }
 
-/*
- * Raises the leader's commit_index to the highest index n that meets the two
- * conditions below. This is the last of the rules for leaders in Figure 2.
+/* Raises the leader's commit_index as far as possible. This is the last of the
+ * rules for leaders in Figure 2. The new commit_index, n, must meet both of
+ * these conditions:
  *
  * LDR_4  A majority of the servers have match_index >= n.
  * CM_1   Entry n is from the current term. An entry from an older term is never
  *        committed by counting replicas (5.4.2, Figure 8). If entry n is from
  *        an older term, so are all earlier entries, and the search can stop.
  *
- * One addition to Figure 2, because our disk writes are asynchronous:
+ * Our disk writes are asynchronous, so we add a rule on how to count the
+ * majority:
  *
  * PS_3   The leader counts itself only for the entries that are on its own disk
- *        (dissertation 10.2.1).
- */
+ *        (dissertation 10.2.1). */
 void raft_advance_leader_commit(struct raft *r, struct raft_effects *out)
 {
     const int self = raft_self_slot(r);

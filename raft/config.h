@@ -3,9 +3,9 @@
  * config.h - a cluster configuration (section 6): the members, and which of
  * them vote.
  *
- * Normally all voters are in the set C_old, and the set C_new is empty. C_new
- * has members only during joint consensus. A member that is in neither set
- * receives the log but does not vote; it is called a learner.
+ * During joint consensus, a member can vote in C_old, in C_new, or in both. At
+ * all other times there is one set of voters, which this code stores as C_old.
+ * A member that does not vote is called a learner.
  *
  * A member's position in members[] is called its slot. Slots also index
  * per-server arrays such as next_index[]. */
@@ -19,8 +19,8 @@ struct raft_member {
     /* True if the member votes in C_old. Outside joint consensus, every voter
      * is in C_old. */
     bool in_old;
-    /* True if the member votes in C_new, which exists only during joint
-     * consensus. */
+    /* True if the member votes in the C_new half of a joint configuration.
+     * Always false outside joint consensus, where in_old marks the voters. */
     bool in_new;
     /* The network address to which other servers send Raft messages. */
     char address[RAFT_MAX_ADDRESS_BYTES];

@@ -3,10 +3,9 @@
  * machine_name.h - stops a program from using another program's data. Each
  * program can name its state machine, and the name is stored with the data.
  *
- * Two names conflict only if both are set and they differ. NULL and "" both
- * mean that there is no name. An operator can therefore add a name to a running
- * cluster one server at a time. net/peer.c compares the names of connecting
- * servers in the same way. */
+ * The name is optional: NULL and "" mean no name, and match every name. Servers
+ * with and without a name can thus run together during an upgrade. net/peer.c
+ * applies the same rule when servers connect. */
 #ifndef NET_REPLICA_MACHINE_NAME_H
 #define NET_REPLICA_MACHINE_NAME_H
 
@@ -16,8 +15,9 @@
  * NULL if it is valid. */
 const char *machine_name_problem(const char *name);
 
-/* Returns false, and fills in *error, if the directory at `path` holds the data
- * of a cluster whose state machine has a conflicting name. */
+/* Checks that the data directory at `path` belongs to this program, whose state
+ * machine is called `name`. Returns false, and fills in *error, if the data is
+ * labeled with a different name. A missing name matches every name. */
 bool machine_name_fits_directory(const char *name, const struct storage *s,
                                  const char *path, struct storage_error *error);
 
@@ -31,9 +31,10 @@ int machine_name_record(const char *name, struct storage *s,
  * of the name. Returns 0 if there is no name. */
 uint32_t machine_name_tag(const char *name);
 
-/* Checks that the backup at `path` came from a state machine called `name`. A
- * backup stores only a checksum of its state machine's name; pass that checksum
- * as `tag`. If the names conflict, returns false and fills in *error. */
+/* Checks that the backup at `path` belongs to this program, whose state machine
+ * is called `name`. `tag` comes from the backup, and is the checksum of the
+ * name used by the program that wrote it. Returns false, and fills in *error,
+ * if both programs have a name and the names differ. */
 bool machine_name_fits_backup(const char *name, uint32_t tag, const char *path,
                               struct storage_error *error);
 

@@ -2,10 +2,10 @@
  *
  * pending_writes.h - tracks proposed writes until their outcome is known.
  *
- * A write proposed at (index, term) succeeds when exactly that entry is
- * applied. It fails when a different entry is applied at its index. It also
- * fails when an entry of a later term is applied at a lower index, because
- * terms never decrease along a log.
+ * Suppose that a write is proposed at index 7 in term 2. It succeeds when that
+ * very entry is applied. It fails when a different entry is applied at index 7.
+ * It also fails when an entry from term 3 is applied at index 6, because no
+ * term 2 entry can follow that one.
  *
  * Only the log decides the outcome, so a write can succeed after its leader has
  * stepped down. All functions run on the event loop thread. */
@@ -41,14 +41,20 @@ bool pending_reserve(struct pending_writes *p, size_t more);
 /* Appends a write. Space must have been reserved with pending_reserve(). */
 void pending_add(struct pending_writes *p, const struct pending_write *write);
 
-/* Removes the oldest pending write if its outcome is now known, and copies it
- * to *write. Returns false if there is no such write. Call this after applying
- * a log entry, with that entry's index and term. */
+/* Moves the oldest pending write to *write if its outcome is now known, and
+ * otherwise returns false.
+ *
+ * `index` and `term` identify the log entry that was just applied. The outcome
+ * is known if that entry is at or after the write's index, or has a later
+ * term. */
 bool pending_pop_decided(struct pending_writes *p, raft_index index,
                          raft_term term, struct pending_write *write);
 
-/* Returns the outcome of a write that pending_pop_decided() has removed.
- * `index` and `term` identify the log entry that was just applied. */
+/* Returns the outcome of a write that pending_pop_decided() returned. `index`
+ * and `term` identify the log entry that was just applied.
+ * - REQUEST_DONE: that entry is the write.
+ * - REQUEST_UNKNOWN: a snapshot skipped over the write's index.
+ * - REQUEST_SUPERSEDED: another leader's entries replaced the write. */
 enum request_outcome pending_outcome(const struct pending_write *write,
                                      raft_index index, raft_term term);
 

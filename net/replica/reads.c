@@ -8,9 +8,9 @@
 
 enum {
     IDLE_BROADCAST_NS = 1000000,
-    /* Reads wait to form a batch only if the batch is likely to reach this
-     * size, judging by the previous batch. Otherwise they start at once,
-     * because an extra round of heartbeats costs less than waiting. */
+    /* The smallest batch of reads that is worth waiting for. The reads in a
+     * batch share one round of heartbeats. For fewer reads, an extra round
+     * costs less than waiting. */
     FEW_READS = 8
 };
 
@@ -89,9 +89,9 @@ static void start_level(struct server *server, struct request **waiting,
         struct request *requests = end_group(reads, group);
 
         if (error == RAFT_EBUSY) {
-            /* The Raft core is busy, so put the reads back on the waiting list
-             * to retry later. The list is still empty, so this assignment loses
-             * nothing. */
+            /* The Raft core is busy, so put the reads back to retry later. This
+             * overwrites nothing: *waiting was emptied above, and no read has
+             * been added since. */
             *waiting = requests;
             return;
         }
@@ -138,10 +138,9 @@ void reads_start(struct server *server, bool accepts_requests)
     while (accepts_requests && (count = add_batch(server, now_ns)) > 0) {
         batcher_start(&reads->batcher, count, now_ns);
         start_level(server, &reads->consistent, RAFT_READ_CONSISTENT);
-        /* The reads did not leave a round of heartbeats in flight, for example
-         * because this server is the only member or is not the leader. Reset
-         * the batcher, or later reads would wait for a round that does not
-         * exist. */
+        /* New reads normally wait for the current round of heartbeats to end.
+         * If no round is in flight, as in a single-server cluster, reset the
+         * batching state so that they do not wait in vain. */
         if (reads->rounds == 0) {
             reads->batcher = (struct batcher){0};
         }
@@ -165,9 +164,8 @@ void reads_broadcast_commit(struct server *server)
     } else if (is_awaited || now - reads->idle_since_ns >= IDLE_BROADCAST_NS) {
         reads->idle_since_ns = 0;
         reads->broadcast_index = status.commit_index;
-        /* Submit a dummy read only to make the leader send heartbeats, which
-         * carry the new commit index. No request waits for the read's
-         * result. */
+        /* A linearizable read makes the leader send heartbeats, which carry the
+         * new commit index. So submit a dummy read, and ignore its result. */
         server_check_step(server, raft_node_read(server->node, ++reads->last_id,
                                                  RAFT_READ_CONSISTENT));
     }

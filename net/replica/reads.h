@@ -24,8 +24,8 @@ struct read_group {
      * table entry is unused. */
     uint64_t id;
     struct request *requests;
-    /* When the round of heartbeats for these reads began; 0 if they rely on the
-     * leader's lease and need no heartbeats. */
+    /* The time at which the leader began the round of heartbeats that confirms
+     * this group of reads; 0 if the group needs no heartbeats. */
     uint64_t began_ns;
 };
 
@@ -36,16 +36,18 @@ struct reads {
     /* Reads that rely on the leader's lease, and have not been submitted to the
      * Raft core yet. */
     struct request *lease;
-    /* ReadIndex reads not yet submitted to the Raft core. */
+    /* The reads that need a round of heartbeats (section 8), and have not been
+     * submitted to the Raft core yet. */
     struct request *consistent;
     struct read_group groups[RAFT_MAX_READS];
-    /* Number of read groups waiting for a majority to confirm leadership. */
+    /* The number of heartbeat rounds in flight. Each round confirms our
+     * leadership for one group of reads. */
     size_t rounds;
     struct batcher batcher;
     /* The commit index that reads_broadcast_commit() last announced. */
     raft_index broadcast_index;
-    /* When the leader became idle with a new commit index that it has not sent
-     * to the followers yet; 0 if there is no such index. */
+    /* The time at which the leader found its whole log committed, with the new
+     * commit index still to be announced. 0 if there is nothing to announce. */
     uint64_t idle_since_ns;
 };
 
@@ -62,12 +64,11 @@ void reads_start(struct server *server, bool accepts_requests);
 /* Sends a round of heartbeats to tell the followers about a new commit index,
  * so that they apply the last write promptly.
  *
- * The leader normally waits for one idle millisecond first, because another
- * write would carry the index anyway.
+ * The leader first waits a millisecond. If another write arrives in that time,
+ * its AppendEntries carries the commit index, and no heartbeats are needed.
  *
- * The leader skips that wait while it handles a forwarded request. The follower
- * that forwarded the request cannot answer its client until it learns the new
- * commit index. */
+ * There is no wait while a follower has forwarded a request to us. That
+ * follower needs the commit index before it can answer its client. */
 void reads_broadcast_commit(struct server *server);
 
 /* Completes a group of reads once the Raft core reports whether this server was

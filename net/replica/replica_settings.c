@@ -144,8 +144,8 @@ static bool parse_servers(const char *list, struct server_options *to,
         return reject_setting(reason, "address", to->raft_advertise,
                               "is not among the servers listed in .servers");
     }
-    /* If this server is the only one listed, it creates the cluster at once and
-     * has no peers to wait for. */
+    /* If the `servers` setting lists only this server, there are no peers to
+     * wait for. The server creates the cluster at once. */
     to->bootstrap = to->peer_count == 1;
     to->peer_count -= to->bootstrap;
     return true;

@@ -38,7 +38,9 @@ struct request {
 struct queue {
     struct request *first, *last;
     size_t count;
-    size_t wake_at; /* queue length at which to wake the event loop */
+    /* The event loop is woken when this queue grows to `wake_at` requests. A
+     * value above 1 lets a whole batch collect first. */
+    size_t wake_at;
 };
 
 struct request_queue {
@@ -49,8 +51,8 @@ struct request_queue {
      * including those that the event loop has dequeued. */
     atomic_size_t waiting;
     pthread_mutex_t lock; /* protects `queues` and `stopping` */
-    /* Three queues: one for writes, one for linearizable reads, and one for all
-     * other requests. The first two are dequeued in batches. */
+    /* One queue for each value of enum request_batch (writes, and linearizable
+     * reads), plus a last queue for all other requests. */
     struct queue queues[REQUEST_BATCH_COUNT + 1];
     bool stopping;
 };
@@ -131,9 +133,9 @@ static struct request *allocate_request(struct request_queue *request_queue,
     request->reply = request->rest + bytes;
     request->reply_bytes = 0;
     request->params = *params;
-    /* Point both `command` and `members` at the data that is copied into
-     * request->rest. A request has either a command or a member list, so only
-     * one of the two pointers is used. */
+    /* The request keeps its own copy of the command or member list, in the
+     * array `rest` at its end. A request never has both, so the two pointers
+     * can share that array. */
     request->params.command = request->rest;
     request->params.members = (const struct request_member *)request->rest;
     if (bytes > 0) {

@@ -22,7 +22,9 @@ enum request_type {
      * leader relies on its lease: a period in which no other server can be
      * elected. HTTP clients select this with level=default. */
     REQUEST_READ_LEASE,
-    /* A linearizable read using ReadIndex (level=consistent). */
+    /* A linearizable read. The leader first confirms with a round of heartbeats
+     * that it still leads (section 8). HTTP clients select this with
+     * level=consistent. */
     REQUEST_READ_CONSISTENT,
     /* Keep the client session with the id `session` from expiring. The leader
      * first confirms that it still leads, as for a linearizable read. */
@@ -32,18 +34,20 @@ enum request_type {
     REQUEST_TRANSFER, /* transfer leadership to the voter `to` */
     /* Take a snapshot on this server now, whether or not it leads. */
     REQUEST_SNAPSHOT,
-    REQUEST_STOP /* shut this server down cleanly, even if it is not a member */
+    /* Shut this server down cleanly. Works even before the server has joined a
+     * cluster. */
+    REQUEST_STOP
 };
 
 /* How a request ended. The meaning of REQUEST_DONE depends on the request:
- *
- *     write:              the entry is committed and applied
- *     read:               the read may now be served from the local state
- *     session renewal:    the session is alive, or `result` is KV_SESSION_ENDED
- *     membership change:  C_new is committed
- *     transfer:           the target server is the leader
- *     snapshot:           everything applied so far is in a durable snapshot
- *     stop:               the process is about to exit
+ * - For a write, the entry is committed and applied.
+ * - For a read, the caller may now read the local state.
+ * - For a session renewal, the session is alive, unless `result` is
+ *   KV_SESSION_ENDED.
+ * - For a membership change, C_new is committed.
+ * - For a leadership transfer, the target server is the leader.
+ * - For a snapshot, everything applied so far is in a durable snapshot.
+ * - For a stop request, the process is about to exit.
  *
  * The server's status is updated before a membership change or a leadership
  * transfer completes. The caller can build its response from that status. */
@@ -62,15 +66,15 @@ enum request_outcome {
     REQUEST_UNKNOWN,
     /* The request had no effect, because the server is shutting down. */
     REQUEST_STOPPING,
-    /* The outcomes below are mainly for membership changes, leadership
-     * transfers and snapshots. request_result.reason explains them. raftd also
-     * uses REQUEST_UNREACHABLE to reject a write that some member's software
-     * may be too old to read. */
+    /* The outcomes below come with an explanation in request_result.reason.
+     * They are mainly for membership changes, leadership transfers and
+     * snapshots. */
     /* The request had no effect, because it is impossible in the cluster's
      * current state. */
     REQUEST_CONFLICT,
-    /* The request had no effect, because another server declined it or did not
-     * respond. */
+    /* The request was not carried out, because a server that it needs is
+     * unreachable or refuses to take part. raftd also returns this for a write
+     * that needs a newer release on some member. */
     REQUEST_UNREACHABLE,
     /* The request had no effect: the server tried to carry it out, but
      * failed. */
@@ -102,18 +106,16 @@ struct request_result {
 enum { REQUEST_MAX_MEMBERS = 9 };
 
 /* The kind of membership change.
+ * - REQUEST_MEMBERS_SET replaces the whole list of voters. It fails with
+ *   REQUEST_CONFLICT while another change is in progress.
+ * - REQUEST_MEMBERS_ADD adds voters. If a wiped server returns with a new id,
+ *   adding it also removes its old id.
+ * - REQUEST_MEMBERS_REMOVE removes voters.
  *
- * REQUEST_MEMBERS_SET replaces the whole list of voters. It fails with
- * REQUEST_CONFLICT while another change is in progress.
+ * Additions and removals wait for earlier changes to finish.
  *
- * REQUEST_MEMBERS_ADD and REQUEST_MEMBERS_REMOVE add or remove voters. They
- * wait for earlier changes to finish.
- *
- * A server gets a new id when its data directory is wiped. Adding that server
- * again also removes its old id from the configuration.
- *
- * All three kinds need a reachable majority of the new configuration, unless
- * request_params.force is set. Without one, they fail with REQUEST_CONFLICT. */
+ * Any change fails with REQUEST_CONFLICT if it cannot reach a majority of the
+ * new configuration. request_params.force skips that check. */
 enum request_change_kind {
     REQUEST_MEMBERS_SET = 0,
     REQUEST_MEMBERS_ADD,
@@ -136,14 +138,18 @@ struct request_params {
      * longer proposed, and a membership change stops waiting for the new
      * servers.
      *
-     * A request without a deadline is never forwarded to the leader. */
+     * A follower forwards a request to the leader only if it has a deadline.
+     * Otherwise the follower might wait for the reply forever. */
     uint64_t until_ns;
-    /* A hash of the access rules (tokens, size limits) that this request was
-     * checked against; 0 if there was no check. If the request is forwarded,
-     * the leader accepts it only if the leader's own rules have the same hash.
+    /* This field has two uses when a follower forwards the request to the
+     * leader.
      *
-     * A nonzero value also means that the caller does its own retries, so the
-     * server never resends the request (forwarding.h). */
+     * First, it is a hash of the settings that the request was checked against,
+     * such as tokens and size limits; 0 if there was no check. The leader
+     * accepts the request only if its own settings have the same hash.
+     *
+     * Second, a nonzero value turns off resending (forwarding.h). Callers that
+     * set it must retry by themselves. */
     uint64_t policy;
     const uint8_t *command; /* the state machine command of a write */
     size_t command_bytes;
@@ -151,9 +157,9 @@ struct request_params {
      * REQUEST_DONE. NULL if the caller does not want the reply. */
     void *reply;
     size_t reply_bytes;
-    /* The kind of membership change, followed by the members that it concerns.
-     * There must be 1 to REQUEST_MAX_MEMBERS members. No address or nonzero id
-     * may appear twice. */
+    /* These three fields describe a membership change. `members` must list 1 to
+     * REQUEST_MAX_MEMBERS servers. No address or id may appear twice, except
+     * for the id 0, which means "any id". */
     enum request_change_kind change;
     const struct request_member *members;
     size_t member_count;
@@ -170,10 +176,9 @@ struct request_params {
 /* Creates a request queue, or returns NULL on failure. While `max_waiting`
  * requests are outstanding, new ones fail with REQUEST_BUSY.
  *
- * Submitting threads call wake() to tell the event loop that there is work.
- * Writes and linearizable reads trigger wake() once a whole batch is queued
- * (see request_queue_take_batch()). Other requests trigger wake() when they
- * enter an empty queue. */
+ * A submitting thread calls wake(self) to tell the event loop that there is
+ * work. The event loop can ask to be woken only after several requests have
+ * arrived; see request_queue_take_batch(). */
 struct request_queue *request_queue_create(void (*wake)(void *self), void *self,
                                            size_t max_waiting);
 /* Frees a request queue, which must be empty. Accepts NULL. */
@@ -190,10 +195,13 @@ void request_submit_and_wait(struct request_queue *request_queue,
                              uint64_t deadline_ns,
                              struct request_result *result);
 
-/* The declarations below submit a request without blocking. request_create()
- * allocates the request, or returns NULL if out of memory. request_submit()
- * returns REQUEST_DONE if it queued the request. In that case, the event loop
- * thread later passes the result to finish(), exactly once. */
+/* To submit a request without blocking:
+ * 1. Call request_create(), passing a callback as `finish`. It returns NULL if
+ *    out of memory.
+ * 2. Call request_submit(). Here REQUEST_DONE means only that the request was
+ *    queued; any other value means that it was rejected.
+ * 3. For a queued request, the event loop thread later calls the callback with
+ *    the result, exactly once. */
 typedef void request_callback(void *self, const struct request_result *result);
 struct request *request_create(struct request_queue *request_queue,
                                const struct request_params *params,
@@ -208,12 +216,14 @@ void request_release(struct request *request);
 
 /* ---- Functions called by the event loop thread --------------------------- */
 
-/* The event loop owns a request from dequeuing it until request_complete(). */
+/* Once the event loop has dequeued a request, it owns that request until it
+ * calls request_complete(). */
 
-/* The kinds of request that are dequeued in batches, so that many requests
- * share one round of messages to the followers. REQUEST_BATCH_READS covers the
- * requests for which the leader must confirm that it still leads:
- * REQUEST_READ_CONSISTENT and REQUEST_RENEW_SESSION. */
+/* The kinds of request that are handled in batches, so that many requests share
+ * one round of messages to the followers.
+ *
+ * REQUEST_BATCH_READS covers REQUEST_READ_CONSISTENT and REQUEST_RENEW_SESSION.
+ * Neither writes to the log, but both need a round of heartbeats. */
 enum request_batch {
     REQUEST_BATCH_WRITES,
     REQUEST_BATCH_READS,
@@ -223,13 +233,14 @@ enum request_batch {
 /* Dequeues all requests as a linked list, or returns NULL if there are none.
  * Writes come last, and requests of the same kind stay in order of arrival. */
 struct request *request_queue_take_all(struct request_queue *request_queue);
-/* Dequeues the requests that are not batched, oldest first. Returns NULL if
- * there are none. */
+/* Dequeues everything except writes, linearizable reads and session renewals.
+ * Returns a linked list, oldest first, or NULL if there are no such
+ * requests. */
 struct request *request_queue_take_others(struct request_queue *request_queue);
-/* Dequeues all waiting writes or all waiting linearizable reads, depending on
- * `which`, as a linked list. If fewer than `at_least` are queued, returns NULL
- * and dequeues nothing. The event loop is then woken once that many have
- * arrived. */
+/* Dequeues all requests of the kind `which`, and returns them as a linked list.
+ *
+ * If fewer than `at_least` are queued, leaves them there and returns NULL. The
+ * queue wakes the event loop when their number reaches `at_least`. */
 struct request *request_queue_take_batch(struct request_queue *request_queue,
                                          enum request_batch which,
                                          size_t at_least);

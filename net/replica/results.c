@@ -72,10 +72,9 @@ void results_add(struct server *server, struct request *request,
                  enum request_outcome outcome,
                  const struct apply_result *applied)
 {
-    /* If a new leader overwrote this write's log entry, the write had no
-     * effect, so it is safe to forward it to the new leader. However, a write
-     * whose caller does its own retries is not forwarded again. Such callers
-     * mark their requests with a nonzero `policy` (forwarding.h). */
+    /* A write that a new leader overwrote in the log had no effect, so we can
+     * safely retry it on that leader. Skip the retry if `policy` is nonzero:
+     * that marks callers that prefer to retry by themselves (forwarding.h). */
     const bool repeats = outcome == REQUEST_SUPERSEDED &&
                          request_params_of(request)->policy == 0;
 

@@ -12,8 +12,9 @@
 #include "raft/types.h"
 
 enum {
-    /* The most read and write results that are buffered until the end of an
-     * event loop iteration. If the buffer fills, they are delivered early. */
+    /* The capacity of the buffer for the results of reads and writes. Results
+     * are normally delivered at the end of an event loop iteration, but earlier
+     * if the buffer fills. */
     RESULTS_MAX = 1024,
     RESULTS_MAX_ADMIN = 32
 };
@@ -47,16 +48,17 @@ struct server;
 void results_add(struct server *server, struct request *request,
                  enum request_outcome outcome,
                  const struct apply_result *applied);
-/* Buffers the result of a request that this server forwarded to the leader.
- * Unlike results_add(), it never forwards the request again.
+/* Buffers the final result of a request that this server forwarded to the
+ * leader. The request is never forwarded again.
  *
- * This server's metrics count the write as REQUEST_NOT_LEADER, because the
- * leader's metrics already count the real outcome. The caller still receives
- * `outcome`. */
+ * The client receives `outcome`. Our metrics record a write as
+ * REQUEST_NOT_LEADER instead, so that its outcome is counted only on the
+ * leader. */
 void results_add_forwarded(struct server *server, struct request *request,
                            enum request_outcome outcome,
                            const struct apply_result *applied);
-/* Calls results_add() for each request in a linked list. */
+/* Buffers the same outcome for every request in a linked list. Like
+ * results_add(), it may forward a request to the leader instead. */
 void results_add_list(struct server *server, struct request *requests,
                       enum request_outcome outcome);
 /* Completes the requests whose results were buffered by results_add(). */
@@ -69,9 +71,9 @@ void results_deliver(struct server *server);
 __attribute__((format(printf, 4, 5))) struct request_result *
 results_add_admin(struct server *server, struct request *request,
                   enum request_outcome outcome, const char *format, ...);
-/* Completes the requests whose results were buffered by results_add_admin().
- * Call status_publish() first, because the waiting threads build their
- * responses from the server's status. */
+/* Delivers the buffered results of administrative requests, such as membership
+ * changes. Call status_publish() first, so that a client that receives its
+ * result also sees the updated server status. */
 void results_deliver_admin(struct server *server);
 
 #endif

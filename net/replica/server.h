@@ -49,8 +49,9 @@ enum {
     EXIT_IO = 74,     /* the data directory is unusable, or the disk failed */
     /* The data directory is corrupt or has an unknown format. */
     EXIT_CORRUPT = 76,
-    /* The settings are valid, but cannot be used on this machine. Also used if
-     * a named file or directory is unsuitable for the operation. */
+    /* The settings are valid, but cannot be used on this machine. For example,
+     * the address to listen on belongs to another host, or --restore was given
+     * a directory that already holds data. */
     EXIT_CONFIG = 78
 };
 
@@ -75,9 +76,9 @@ struct server_options {
     char peers[RAFT_MAX_VOTERS][ADDRESS_BYTES];
     size_t peer_count;
     size_t self_peer_index; /* this server's index in `peers` */
-    /* If true, this server checks that its peers have the same state machine
-     * name. Before creating a cluster, it also checks that all initial servers
-     * have the same peer list. */
+    /* If true, this server checks that its peers run the same state machine, by
+     * comparing `machine_name`. Before creating a cluster, it also checks that
+     * all servers in `peers` were given the same list. */
     bool checks_peers;
     /* The state machine's name, used to reject another program's data; "" if
      * there is none. */
@@ -95,12 +96,13 @@ struct server_options {
     bool waits_when_busy;
 
     const struct server_advice *advice;
-    /* If true, this server handles forwarded writes and reads, and the replies
-     * to them (forwarding.h). If false, it ignores both. */
+    /* True if this server supports forwarding writes and reads from a follower
+     * to the leader (forwarding.h). If false, it ignores all forwarding
+     * messages. */
     bool accepts_forwarded;
-    /* If true, this server handles forwarded membership changes, and the
-     * replies to them (membership/forwarded_changes.h). If false, it ignores
-     * both. */
+    /* True if this server supports forwarding membership changes from a
+     * follower to the leader (membership/forwarded_changes.h). If false, it
+     * ignores those messages. */
     bool accepts_forwarded_changes;
     /* The TLS implementation for peer connections; NULL for plaintext. */
     const struct net_link_ops *link_ops;
@@ -140,13 +142,15 @@ struct server {
     raft_write_seq disk_done;
     /* The time up to which the Raft core's clock has been advanced. */
     uint64_t ticked_until_ns;
-    /* When the current event loop iteration applied its first log entry; 0 if
-     * it has applied none. */
+    /* The time at which this event loop iteration started applying log entries;
+     * 0 if it has applied none. */
     uint64_t applying_since_ns;
     bool stop_requested; /* true once a REQUEST_STOP has arrived */
 
     struct request *writes; /* writes that are dequeued but not yet proposed */
-    /* Postponed writes, which the next event loop iteration proposes first. */
+    /* Writes that could not be proposed when they arrived, for example because
+     * this server was not the leader yet. They are proposed before any newer
+     * writes. */
     struct request *deferred;
     struct pending_writes pending;
     struct batcher batcher;
@@ -162,7 +166,8 @@ struct server {
     struct snapshots snapshots;
     struct last_reported last_reported;
     struct server_status status;
-    /* The state machine's reply to the entry being applied. */
+    /* The reply for the client, which the state machine fills in as it applies
+     * an entry. */
     struct server_reply reply;
 };
 
@@ -192,12 +197,13 @@ int server_storage_exit_code(const struct storage_error *error);
  * the reason. */
 int server_open_directory(struct server *server);
 
-/* Records on disk that this server stays in its current cluster for good. A
- * disk failure exits the process.
+/* Records on disk that this server stays in its current cluster for good.
  *
- * Until this call, a server that is alone in a new cluster may discard its data
- * to join another cluster (switch_cluster.c). Call this function before
- * accepting the first write or adding a member, so that neither can be lost. */
+ * A server that is alone in a new cluster may otherwise discard its log to join
+ * another cluster (switch_cluster.c). So call this before accepting the first
+ * write or adding a member.
+ *
+ * Exits the process if the disk fails. */
 void server_finalize_cluster_id(struct server *server);
 
 /* Checks the result of a raft_node_*() function, and returns true if it is
@@ -257,21 +263,24 @@ void server_close(struct server *server);
  * server cannot continue. */
 int server_poll(struct server *server);
 
-/* Passes a Raft message from a peer to the node. Called from net_poll(). */
+/* Passes a message from a peer to this server's Raft algorithm. Called from
+ * net_poll(). */
 void server_on_message(struct server *server,
                        const struct raft_message *message);
 
 /* ---- writes.c ----------------------------------------------------------- */
 
-/* Proposes the waiting writes, unless they should wait for a fuller batch.
- * Rejected writes are completed with an error. New writes are taken from the
- * request queue only if `accepts_requests` is true. */
-void writes_poll(struct server *server, bool accepts_requests);
-/* Takes back a read or write that was waiting to be forwarded, and queues it
- * locally. Used when this server has itself become the leader. */
-void server_requeue_request(struct server *server, struct request *request);
-/* Completes, with the given outcome, all writes that are dequeued but not yet
+/* Proposes client writes to Raft, in batches. It may hold writes back to
+ * collect a larger batch. If Raft rejects a write, the client gets an error. If
+ * `accepts_requests` is false, only writes that were already dequeued are
  * proposed. */
+void writes_poll(struct server *server, bool accepts_requests);
+/* Adds a read or write to the requests that this server will run itself. Used
+ * when the server was about to forward the request, but has become the
+ * leader. */
+void server_requeue_request(struct server *server, struct request *request);
+/* Answers the writes that this server has taken from the request queue, but has
+ * not yet appended to its log. Each of them gets `outcome`. */
 void writes_complete_all(struct server *server, enum request_outcome outcome);
 
 /* The callback through which Raft applies a committed entry to the state
@@ -280,9 +289,11 @@ void writes_complete_all(struct server *server, enum request_outcome outcome);
 bool writes_apply(void *self, raft_index index, const struct raft_entry *entry,
                   struct raft_effects *out);
 
-/* Completes the pending writes whose outcome is now known. Call it after
- * applying the entry with this index and term. `applied` is the state machine's
- * result for that entry, or NULL if the entry was part of a snapshot. */
+/* Answers the clients whose writes are now known to have succeeded or failed.
+ *
+ * Call it after applying a log entry, with the entry's index and term, and the
+ * state machine's result in `applied`. Also call it after installing a
+ * snapshot, with the snapshot's last index and term, and NULL. */
 void writes_on_applied(struct server *server, raft_index index, raft_term term,
                        const struct apply_result *applied, uint64_t now_ns);
 

@@ -9,10 +9,11 @@
 #include "net/replica/machine_name.h"
 #include "net/replica/server.h"
 
-/* Limits on the number of outstanding requests. MAX_WAITING_WITH_BACKPRESSURE
- * applies if the server makes writes wait under overload instead of rejecting
- * them. That limit has room for all the requests that the members can forward
- * at once. */
+/* Limits on the number of outstanding requests.
+ *
+ * An overloaded server normally rejects writes, but it can be set to make them
+ * wait (backpressure). It then uses the larger limit, which has room for all
+ * the requests that followers can forward to it at once. */
 enum {
     MAX_WAITING = 4096,
     MAX_WAITING_WITH_BACKPRESSURE = RAFT_MAX_SLOTS * FORWARDED_MAX
@@ -49,10 +50,11 @@ static int record_machine_name(struct server *server)
     return 0;
 }
 
-/* Fails if the data directory belongs to a state machine with a different name.
- * If the directory is empty, stores our state machine's name in it now. For a
- * directory with data, server_start() stores the name after the data has
- * loaded. */
+/* Fails if the data directory is labeled with the name of another program's
+ * state machine.
+ *
+ * An empty directory gets our label now. A directory with data gets it later,
+ * in server_start(), once loading has shown that the data is ours. */
 static int check_machine_name(struct server *server)
 {
     const struct server_options *options = server->options;

@@ -21,7 +21,8 @@ struct server_metrics {
     /* For each rule of the Raft algorithm (enum raft_rule), the number of times
      * that this server has applied it. */
     uint64_t rules[RAFT_RULE_COUNT];
-    /* Number of writes, indexed by enum request_outcome. */
+    /* For each outcome (enum request_outcome), the number of writes that ended
+     * that way. */
     uint64_t writes[REQUEST_STOPPING + 1];
     /* Latency from proposing a write to applying it. */
     struct histogram commits;
@@ -44,11 +45,10 @@ struct server_status {
     /* True if this server is alone in a cluster that holds no data, and so may
      * still abandon that cluster to join another. */
     bool may_switch_cluster;
-    /* Restoring one backup on several machines creates several clusters, and
-     * only one may keep serving. This field helps to choose: a cluster that has
-     * accepted a write since the restore ("written") is preferred to one that
-     * has not ("unwritten"). NULL unless this server is looking for other
-     * clusters restored from the same data. */
+    /* "written" if this cluster has accepted a write since it was restored, and
+     * "unwritten" if not. Clusters restored from the same data compare this
+     * value to decide which of them keeps serving. NULL if this server is not
+     * searching for such clusters. */
     const char *clone_rank;
     /* The leader's Raft address; "" if unknown. */
     char leader_raft[RAFT_MAX_ADDRESS_BYTES];
@@ -62,21 +62,21 @@ struct server_status {
     /* When this status was last updated, by net_clock_ns(). Other threads use
      * it to notice a stuck event loop; 0 turns that check off. */
     uint64_t updated_ns;
-    /* When the leader's read lease expires, by net_clock_ns(). Until then no
-     * other server can become leader, so other threads may read the state
-     * machine directly. Before transferring leadership, the leader must clear
-     * this field. */
+    /* The time, by net_clock_ns(), until which no other server can become
+     * leader (the read lease). Until then, client threads may read the state
+     * machine directly. A leadership transfer lets another server lead sooner,
+     * so the leader must clear this field first. */
     uint64_t lease_until_ns;
-    /* True if this server is ready for clients: it knows a leader, has caught
-     * up once since starting, and has a working disk. Always false while the
-     * server rejects requests because an operator accidentally created its
-     * cluster as a second copy of another (join_must_yield()). */
+    /* True if this server is ready for clients. All of these must hold:
+     * - It knows a leader.
+     * - It has caught up with a leader at some point since it started.
+     * - Its disk works.
+     * - Its cluster is not an accidental duplicate (see join_must_yield()). */
     bool ready;
     char not_ready_reason[STATUS_REASON_BYTES]; /* why `ready` is false */
-    /* True if this server may lack data that clients expect. That is so until
-     * the server has caught up with the leader after starting. It is also so if
-     * an operator accidentally created this cluster as a second copy of
-     * another, and clients should use the other one. */
+    /* True if this server may lack data that clients expect. Either it has not
+     * caught up with the leader since it started, or its cluster is an
+     * accidental duplicate (see join_must_yield()). */
     bool may_be_missing_data;
     /* The name that each member announced, in the order of config.members; ""
      * if unknown. */

@@ -5,9 +5,9 @@
  */
 #include "net/replica/server.h"
 
-/* Returns true while a leadership transfer is in progress. After stepping down,
- * this server still waits until it knows the new leader, because it must send
- * the waiting writes there. */
+/* Returns true until a leadership transfer is over, which is normally when this
+ * server learns who the new leader is. Stepping down is not enough, because we
+ * still have to forward our clients' writes to the new leader. */
 static bool is_transferring(const struct server *server)
 {
     struct raft_status status;

@@ -74,7 +74,7 @@ static struct raft_node *create_node(struct server *server)
                                      : raft_node_create(&settings, &parts);
 }
 
-/* ---- Loading the log and starting the node ------------------------------- */
+/* ---- Loading the stored state and starting Raft -------------------------- */
 
 static void warn_of_corrupt_snapshot(const struct storage_error *error)
 {
@@ -109,9 +109,9 @@ static void warn_of_torn_tail(const struct storage_torn_tail *torn)
     }
 }
 
-/* Logs why the Raft node failed to start, and returns an exit code. One cause
- * is a log that passes its checksums but that the Raft core rejects, for
- * example because a newer version wrote it. */
+/* Reports why Raft failed to start, and returns an exit code. One possible
+ * cause is a log entry that is intact but cannot be decoded, for example
+ * because a newer release wrote it. */
 static int cannot_start(const struct server *server,
                         const struct raft_slice *log, enum raft_error reason)
 {

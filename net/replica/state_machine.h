@@ -62,8 +62,8 @@ struct server_machine {
     void *(*load)(void *self, const struct raft_snapshot *snapshot,
                   uint64_t byte_count, snapshot_read_fn *get, void *from,
                   char *reason, size_t reason_bytes);
-    /* Frees a state from load() that was not installed; may run on any
-     * thread. */
+    /* Frees a state that load() built from a snapshot, if the server decides
+     * not to use that state. May run on any thread. */
     void (*discard)(void *loaded);
 
     /* ---- Optional callbacks ---------------------------------------------- */
@@ -75,8 +75,9 @@ struct server_machine {
      * disks are full. If this callback is NULL, every command counts as
      * adding data. */
     bool (*adds_data)(const uint8_t *command, size_t byte_count);
-    /* Returns the oldest protocol version that a server needs in order to read
-     * the current state. The leader refuses to add an older server. */
+    /* Returns the oldest software version that can read the state machine's
+     * current data, given as a protocol version number. The leader refuses to
+     * add a server that runs an older version. */
     uint16_t (*min_protocol_version)(void *self);
 };
 

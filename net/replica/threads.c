@@ -34,8 +34,8 @@ static void wait_for(pthread_cond_t *condition, pthread_mutex_t *mutex,
     (void)pthread_cond_timedwait_relative_np(condition, mutex, &span);
 }
 
-/* Does nothing on macOS, where the default thread stack is already small (512
- * KiB). */
+/* On other systems, this function shrinks thread stacks to save memory. On
+ * macOS it does nothing, because the default is already small (512 KiB). */
 void thread_set_stack_size(size_t byte_count)
 {
     (void)byte_count;

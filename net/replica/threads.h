@@ -26,9 +26,9 @@ bool thread_wait_until(pthread_cond_t *condition, pthread_mutex_t *mutex,
  * by libraries. Does nothing on macOS. */
 void thread_set_stack_size(size_t byte_count);
 
-/* Keeps the calling thread from preempting others when it wakes up
- * (SCHED_BATCH). Client threads call this, so that the event loop can wake many
- * of them without being interrupted. Does nothing on macOS. */
+/* Tells the scheduler that the calling thread need not run the moment it is
+ * woken (SCHED_BATCH). Client threads call this. The event loop can then wake
+ * many clients in a row without losing the CPU. Does nothing on macOS. */
 void thread_use_batch_scheduling(void);
 
 /* Lowers the CPU priority of the calling thread, for long background work. Does

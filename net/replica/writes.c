@@ -11,8 +11,8 @@ enum {
     /* The most bytes in one batch of writes. A single larger write forms a
      * batch by itself. */
     BATCH_BYTES = 1 << 20,
-    /* The most writes that may be in the log while their outcome is still
-     * unknown. */
+    /* The limit on writes that this server has proposed, but has not yet seen
+     * succeed or fail. */
     MAX_PENDING = 1 << 16
 };
 
@@ -105,9 +105,9 @@ static enum request_outcome propose_batch(struct server *server,
     }
     if (storage_identity(server->storage)->is_provisional &&
         is_leader(server)) {
-        /* This is the cluster's first write. Until now, this server could
-         * discard its cluster and join another, but that would lose the write.
-         * Record on disk that it must stay in this cluster. */
+        /* This is the cluster's first write. A server with an unused cluster
+         * may discard its log to join another cluster. That would now lose
+         * data, so record on disk that this server stays. */
         server_finalize_cluster_id(server);
     }
     error = raft_node_propose(server->node, batch->entries, batch->count,
@@ -217,9 +217,8 @@ void server_requeue_request(struct server *server, struct request *request)
     request_set_next(last, request);
 }
 
-/* One call proposes at most about two full batches of new writes, so that
- * heartbeats are not delayed. The remaining writes wait for later
- * iterations. */
+/* Stops after proposing BATCH_BYTES or more of new writes, so that heartbeats
+ * are not delayed. The remaining writes wait for the next call. */
 void writes_poll(struct server *server, bool accepts_requests)
 {
     const uint64_t now_ns = net_clock_ns();
@@ -234,8 +233,9 @@ void writes_poll(struct server *server, bool accepts_requests)
         return;
     }
     if (server->forwarded.count > 0 && is_leader(server)) {
-        /* This server now leads, so take back the writes that were waiting to
-         * be forwarded to a leader. They are proposed before newer writes. */
+        /* Some writes were waiting to be forwarded to a leader, but we are now
+         * the leader ourselves. In that case forward_poll() moves them to
+         * server->deferred, so they are proposed before newer writes. */
         forward_poll(server);
     }
     struct request *first = server->deferred;

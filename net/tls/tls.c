@@ -3,8 +3,9 @@
  * tls.c - TLS 1.3 with a pre-shared key (RFC 8446, section 2.2) for connections
  * between servers.
  *
- * The key proves only that a server is allowed to connect. The server id in its
- * HELLO is taken on trust, because Raft assumes that members do not lie. */
+ * The key proves that a peer is allowed to connect, but not which server it is.
+ * We trust the id that the peer claims, because Raft assumes that members do
+ * not lie. */
 #include "net/tls/tls.h"
 
 #include <openssl/err.h>
@@ -129,10 +130,9 @@ static const char *open_link(void *self, int fd, int method, void **opened)
         SSL_set_accept_state(ssl);
     } else {
         SSL_set_connect_state(ssl);
-        /* Only the pre-shared key may authenticate the peer, but by default
-         * OpenSSL would also accept any certificate. So require certificates to
-         * be verified. We trust no certificate authority, so every certificate
-         * then fails. */
+        /* Reject any peer that offers a certificate instead of the pre-shared
+         * key. By default, OpenSSL accepts every certificate. With verification
+         * on, it accepts none, because we trust no certificate authority. */
         SSL_set_verify(ssl, SSL_VERIFY_PEER, NULL);
         memcpy(link->key, context->keys.keys[method], sizeof link->key);
     }
@@ -153,9 +153,8 @@ static const char *close_reason(const struct link *link, int result)
         return NULL;
     }
     if (SSL_session_reused(link->ssl)) {
-        /* SSL_session_reused() is true if the two sides agreed on a pre-shared
-         * key. The read or write therefore did not fail because of a key
-         * mismatch. */
+        /* The two sides agreed on a pre-shared key, which OpenSSL reports as a
+         * "reused session". So the failure was not caused by a wrong key. */
         return "connection closed by the peer";
     }
     /* Check whether we dialed a port that does not speak TLS, such as an HTTP
@@ -184,10 +183,10 @@ static const char *receive(void *self, uint8_t *to, size_t max, size_t *count)
 
 /* Writes one TLS record at a time until the socket would block.
  *
- * OpenSSL requires a blocked SSL_write() to be retried with the same bytes and
- * length, before anything else is written. SSL_read() can write too: it replies
- * if the peer asks us to renew our keys. That would break the rule, so our
- * servers renew their own keys without asking the peer to do the same. */
+ * A blocked SSL_write() must be retried with the same bytes and length, before
+ * anything else is written. For that reason, we never ask the peer to renew its
+ * keys when we renew ours. The peer's SSL_read() would write a reply, possibly
+ * while one of its writes is blocked. */
 static const char *send_all(void *self, const uint8_t *bytes, size_t byte_count,
                             size_t *count)
 {

@@ -3,23 +3,20 @@
  * catch_up.c - decides when new servers have caught up with the leader's log
  * (dissertation 4.2.1).
  *
- * A new voter with an empty log could delay commits. A new server therefore
- * first receives the log as a non-voting member (a learner).
+ * A new voter that is far behind, or is down, could delay commits. A new server
+ * therefore first receives the log as a non-voting member (a learner).
  *
- * The leader replicates its log to the learners in rounds. Each round sends the
- * entries that the leader had when the round began. The learners have caught up
- * once a round takes less than an election timeout.
- *
- * Every learner must also still be responding. Once it is a voter, the cluster
- * may be unable to form a majority without it. */
+ * The leader replicates its log in rounds. Each round sends the entries that
+ * the leader had when the round began. The learners have caught up once a round
+ * takes less than an election timeout and all of them are responding. */
 #include "raft/internal.h"
 
 /* The leader abandons a membership change if a new server makes no progress for
  * MAX_STALL_TIMEOUTS election timeouts. This limit is generous, because the new
  * server may be loading a large snapshot.
  *
- * An unresponsive server should be given up sooner. While a new server does not
- * respond, each tick therefore counts as SILENT_TICK_WEIGHT ticks. */
+ * If the server does not even respond, the leader gives up SILENT_TICK_WEIGHT
+ * times sooner. */
 enum { MAX_STALL_TIMEOUTS = 100, SILENT_TICK_WEIGHT = 10 };
 
 static void begin_round(struct raft *r)
@@ -35,12 +32,12 @@ void raft_begin_catch_up(struct raft *r)
     begin_round(r);
 }
 
-/* Records how many bytes of our snapshot a follower has stored, so that the
- * leader can tell whether a new server is making progress.
+/* Records how many bytes of our snapshot a follower has stored. The leader
+ * gives up on adding a server that stops making progress.
  *
- * Sending restarts from byte 0 whenever we take a newer snapshot, so a slow
- * follower might never finish. Storing bytes therefore counts as progress only
- * if the follower gets further than in every earlier attempt. */
+ * Only a new maximum counts as progress. The transfer restarts whenever we take
+ * a newer snapshot, so a slow follower could otherwise keep us waiting
+ * forever. */
 void raft_record_snapshot_progress(struct raft *r, size_t slot,
                                    uint64_t bytes_stored)
 {
@@ -91,8 +88,9 @@ enum raft_catch_up raft_catch_up(struct raft *r, struct raft_effects *out)
         }
         if (r->match_index[slot] >= r->change.round_end &&
             !is_silent(r, slot)) {
-            /* This new server has all the entries of the current round. It is
-             * not stalled, even if it must wait for other new servers. */
+            /* This new server has every entry that we are waiting for. Reset
+             * its no-progress timer, so that it does not time out while slower
+             * servers catch up. */
             peer->ticks_stalled = 0;
             continue;
         }

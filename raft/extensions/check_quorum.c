@@ -31,15 +31,15 @@ void raft_lease_tick(struct raft *r, uint32_t ticks)
 static bool hears_leader(const struct raft *r)
 {
     if (r->role == RAFT_LEADER) {
-        /* A leader counts itself as a current leader only if CheckQuorum is on,
-         * because it would then have stepped down after losing its majority.
-         * Without CheckQuorum, it may have been replaced without knowing it. */
+        /* With CheckQuorum, a leader steps down when it loses its majority, so
+         * it can trust that it still leads. Without CheckQuorum, it may have
+         * been replaced without knowing it. */
         return r->settings.options.check_quorum;
     }
-    /* Assume that a leader exists if we heard from one recently, even in an
-     * earlier term. That leader may hold a lease, which relies on our not
-     * voting. Assume the same just after a restart, because we may have heard
-     * from a leader just before the restart. */
+    /* Assume that a leader exists if we heard from one recently, whatever its
+     * term. It may be serving reads, relying on our promise not to vote for a
+     * while. Assume the same just after a restart, because we may have made
+     * such a promise and forgotten it. */
     return r->hold_ticks_left > 0 ||
            r->ticks_since_leader < r->settings.election_ticks_min;
 }
@@ -50,8 +50,9 @@ bool raft_disrupts_live_leader(const struct raft *r,
 {
     if (m->type != RAFT_REQUEST_VOTE || m->request_vote.by_transfer ||
         !r->settings.options.stickiness) {
-        /* Leader stickiness does not apply. It affects only RequestVote, and
-         * not an election that the leader requested to hand over leadership. */
+        /* Handle the message normally. We ignore only vote requests, and only
+         * if the stickiness option is on. Even then, we never ignore a
+         * candidate that the leader chose as its successor. */
         return false;
     }
     return rule_if(out, MB_8, hears_leader(r));
@@ -68,20 +69,23 @@ uint32_t raft_promised_ticks(const struct raft *r)
     return max > 0 && max < s->election_ticks_min ? max : s->election_ticks_min;
 }
 
-/* Keeps a restarted server from voting too early. Before the restart, it may
- * have promised a leader not to vote for some time (a lease). It must not vote,
- * even for itself, until any such promise has expired. */
+/* Keeps a restarted server from voting too early.
+ *
+ * With leases (dissertation 6.4.1), each AppendEntries reply promises the
+ * leader that we will not vote for a while. A restart forgets that promise. So
+ * we vote for nobody, not even ourselves, until it must have expired. */
 void raft_hold_vote_after_restart(struct raft *r, struct raft_effects *out)
 {
     if (!r->settings.options.lease || r->current_term == 0) {
-        /* No leader's lease can depend on this server, so it need not delay
-         * voting. Either leases are off, or this server has never had a
-         * leader. */
+        /* We cannot have promised any leader not to vote, so we may vote at
+         * once. Either such promises (leases) are turned off, or we have never
+         * had a leader. */
         return;
     }
     rule(out, LS_2);
-    /* Act as if we had just heard from a leader, so that we ignore RequestVote
-     * for a while. */
+    /* We may have promised a leader not to vote, just before we restarted. To
+     * keep that promise, act as if we had just heard from a leader, and ignore
+     * RequestVote for a while. */
     r->ticks_since_leader = 0;
     r->hold_ticks_left = r->settings.options.max_promise_ticks;
 }
@@ -126,13 +130,15 @@ void raft_check_quorum(struct raft *r, struct raft_effects *out)
     }
 }
 
-/* A follower has promised not to vote for the next promised_ticks ticks.
- * Returns the tick until which the leader can safely rely on that promise.
- *
- * The leader does not know when the promise began, so it counts from sent_tick,
- * when it sent its request. It uses only 80% of promised_ticks, which is enough
- * margin if the servers' clock rates differ by less than 10%. Finally it
- * subtracts one tick, because its own clock can lag by that much. */
+/* Returns the tick until which the leader can rely on a follower's promise not
+ * to vote. The promise lasts promised_ticks on the follower's clock. The leader
+ * is cautious in three ways:
+ * - It counts from sent_tick, when it sent its request. The promise cannot have
+ *   begun earlier.
+ * - It relies on only 80% of the time. That is a safe margin if the two clocks'
+ *   rates differ by less than 10%.
+ * - It subtracts one tick, because its own tick count can be one tick
+ *   behind. */
 static raft_tick end_of_promise(raft_tick sent_tick, uint32_t promised_ticks)
 {
     const raft_tick counted_on = (raft_tick)promised_ticks * 8 / 10;
@@ -150,9 +156,9 @@ void raft_record_lease_promise(struct raft *r, size_t slot,
 }
 
 /* Returns the ticks left in the leader's lease, during which no other leader
- * can be elected. Each AppendEntries reply contains a promise that the follower
- * will not vote until some time has passed. The lease ends when the unexpired
- * promises no longer form a majority. */
+ * can be elected. In each AppendEntries reply, a follower promises not to vote
+ * for some time. The lease lasts as long as a majority of the servers are bound
+ * by such a promise. */
 raft_tick raft_lease_left(const struct raft *r)
 {
     uint64_t promise_end[RAFT_MAX_SLOTS] = {0};
@@ -160,9 +166,10 @@ raft_tick raft_lease_left(const struct raft *r)
     if (!r->settings.options.lease || r->role != RAFT_LEADER ||
         !raft_own_term_is_committed(r) || r->timeout_now_sent ||
         r->transfer_to != RAFT_NO_SERVER) {
-        /* This server cannot be sure that it will remain the only leader, so it
-         * has no lease. For example, during a leadership transfer its successor
-         * may be elected at any moment. */
+        /* There is no lease, so reads must first confirm leadership. A lease
+         * requires a leader that has committed an entry in its own term. A
+         * leadership transfer rules out a lease, because the successor may be
+         * elected at any moment. */
         return 0;
     }
     for (size_t slot = 0; slot < r->config.member_count; slot++) {

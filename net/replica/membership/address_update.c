@@ -21,10 +21,12 @@
  * A member that moved only briefly thus causes no update. */
 enum { CHECK_INTERVAL_MS = 1000, REQUIRED_CHECKS = 3 };
 
-/* Returns true if this server can no longer be reached at the address that the
- * configuration lists for it. The test uses the result of connecting to that
- * address. Comparing strings is not enough, because a host name and an IP
- * address can refer to the same server. */
+/* Returns true if this server is no longer at the address that the
+ * configuration lists for it.
+ *
+ * A host name and an IP address can look different and still mean the same
+ * server. So this function also checks whether connecting to the listed address
+ * led back to this server. */
 static bool have_we_moved(const struct server *server,
                           const struct raft_member *self)
 {
@@ -87,9 +89,11 @@ static bool is_duplicate_address(const struct raft_change *wanted,
     return false;
 }
 
-/* Reverts each address change that would give two members the same address, and
- * returns true if any change remains. One revert can cause another conflict, so
- * the check repeats until nothing is reverted. */
+/* Keeps two members from ending up with the same address. `wanted` holds the
+ * members' new addresses. A member whose new address is a duplicate gets its
+ * old address back. That can create another duplicate, so the check repeats.
+ *
+ * Returns true if some member still has a new address afterwards. */
 static bool resolve_conflicts(const struct raft_config *config,
                               struct raft_change *wanted)
 {

@@ -179,9 +179,11 @@ void bootstrap_wait_reason(const struct server *server, char *reason,
 
 /* ---- Checking that all initial servers have the same peer list ----------- */
 
-/* Returns a checksum of the list of initial servers: the sum of their ids.
- * Returns 0 if one of those servers is not connected. Ids are random, so
- * servers with different lists almost certainly get different sums. */
+/* Returns a checksum of the servers listed in --peers: the sum of their ids.
+ * Ids are random, so different lists almost certainly give different sums.
+ *
+ * We learn a server's id by connecting to it. Returns 0 until all of them are
+ * connected. */
 static uint64_t initial_id_sum(const struct server *server)
 {
     const struct server_options *options = server->options;
@@ -229,9 +231,9 @@ void bootstrap_check_peers(struct server *server, char *reason, size_t bytes)
                 server->options->machine_name);
             return;
         }
-        /* Skip a peer that is not connected, already has a cluster, or did not
-         * report how many initial servers it lists. Older versions do not
-         * report that number. */
+        /* Compare --peers lists only with connected peers that have no cluster
+         * yet. Also skip older versions, which send nothing about their list
+         * (initial_count is 0). */
         if (hello == NULL || hello->cluster_id != 0 ||
             hello->details.initial_count == 0) {
             continue;

@@ -3,10 +3,11 @@
  * changes.c - carries out the membership changes that operators request
  * (section 6).
  *
- * First the leader contacts the new servers (new_members.c). All of them must
- * respond, and so must a majority of the new configuration. Otherwise nothing
- * is changed. The leader then submits the change to the Raft core, and invites
- * the new servers to join. */
+ * The leader takes these steps, and changes nothing if step 1 or 2 fails:
+ * 1. It connects to every new server and learns its id (new_members.c).
+ * 2. It checks that a majority of the new configuration is reachable.
+ * 3. It submits the change to the Raft core.
+ * 4. It sends the cluster's id to the new servers, so that they can join. */
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -14,10 +15,9 @@
 #include "net/replica/server.h"
 #include "raft/base/numbers.h"
 
-/* WAIT_S limits how long a membership change waits for the Raft core to accept
- * it. The core refuses a change while an earlier one is in progress, and until
- * a new leader has committed an entry. Waiting longer is pointless, because the
- * client has timed out by then. */
+/* WAIT_S is how long we keep retrying when the Raft core refuses to start a
+ * membership change. The core refuses, for example, while an earlier change is
+ * in progress. After WAIT_S seconds, the client has timed out anyway. */
 enum {
     WAIT_S = 10,
     /* How long a membership change waits for a majority of the new
@@ -101,12 +101,11 @@ static bool may_queue(const struct request *request)
 }
 
 /* Returns true if a majority of C_new is reachable, or if the operator forced
- * the change. Otherwise returns false, and fails the request if its deadline
- * has passed.
+ * the change. Fails the operator's request if that majority is still missing at
+ * quorum_deadline_ns.
  *
- * Joint consensus needs a majority of both configurations, and cannot be undone
- * (section 6). Entering it without a majority of C_new would block all
- * writes. */
+ * Without that majority, joint consensus would block all writes (section 6).
+ * The leader could not even commit an entry to cancel the change. */
 static bool check_new_quorum(struct server *server)
 {
     struct changes *c = &server->changes;
@@ -169,7 +168,7 @@ static void submit_to_node(struct server *server)
     }
 }
 
-/* ---- Starting queued membership changes, and driving them forward -------- */
+/* ---- Starting queued membership changes, and running their steps --------- */
 
 static void start_change(struct server *server,
                          const struct queued_change *queued)
@@ -189,8 +188,9 @@ static void start_change(struct server *server,
     c->until_ns = net_clock_ns() + WAIT_S * NS_PER_S;
     c->wanted.change_id = ++c->last_change_id;
     new_members_discover(server, queued->since_ns);
-    /* Do not wait for the new servers beyond the client's deadline. The client
-     * then learns why the change failed, instead of just timing out. */
+    /* Stop waiting for the new servers to connect when the client's deadline
+     * arrives. That way the client gets an error that explains the failure,
+     * instead of a bare timeout. */
     if (request_params_of(request)->until_ns != 0) {
         c->new_members_deadline_ns = raft_min(
             c->new_members_deadline_ns, request_params_of(request)->until_ns);
@@ -254,13 +254,12 @@ void changes_poll(struct server *server)
     }
 }
 
-/* Helps members find each other after all of them have restarted at new
- * addresses. They cannot elect a leader then, because the configuration lists
- * only their old addresses.
+/* Passes the addresses in an "add members" request to the network layer, which
+ * tries them when a member is unreachable.
  *
- * A restarted member may still send us an "add members" request for itself,
- * which contains its new address. Pass the request's addresses to the network
- * layer, which tries them when a member is unreachable. */
+ * Suppose that all members restart at new addresses. The configuration lists
+ * only the old ones, so they cannot elect a leader. But a server started with
+ * --join asks to be added, and its request reveals its new address. */
 static void add_address_hints(struct server *server,
                               const struct request *request)
 {

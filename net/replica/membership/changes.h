@@ -24,7 +24,9 @@ struct queued_change {
 /* State for detecting members whose address differs from the one in the
  * configuration. */
 struct address_update {
-    uint64_t next_check_ns; /* time of the leader's next address check */
+    /* When the leader next checks whether any member has moved to a new
+     * address. */
+    uint64_t next_check_ns;
     /* The number of consecutive checks that found a member at a different
      * address than the configuration lists. */
     unsigned mismatch_count;
@@ -47,26 +49,28 @@ struct changes {
     /* The member list that the change in progress should produce. A new server
      * has id 0 here until it responds and reports its id. */
     struct raft_change wanted;
-    /* For each member in `wanted`, the id that the server at its address must
-     * report; 0 accepts any id. */
+    /* The server id that the operator specified for each member of the new
+     * configuration; 0 if any id will do. The change fails if the server
+     * reports a different id. */
     raft_server_id expected_ids[RAFT_MAX_VOTERS];
-    /* One flag per member in `wanted`. A flag is true if the leader has yet to
-     * check whether a server with a new id now runs at that member's address. A
-     * server gets a new id when its data directory is wiped. */
+    /* One flag per member of the new configuration. True means that the leader
+     * must still check whether the member's id has changed. A server gets a new
+     * id when its data directory is wiped. */
     bool maybe_replaced[RAFT_MAX_VOTERS];
-    /* True once the leader has asked the servers being added to leave their own
-     * single-server clusters and join this cluster. */
+    /* A new server may already be running as a single-server cluster. True once
+     * the leader has asked all such servers to join our cluster instead. */
     bool switch_requested;
     /* The log index of the configuration that was current when this membership
      * change began. */
     raft_index config_index;
-    uint64_t
-        new_members_deadline_ns; /* deadline for the new servers to respond */
+    /* The deadline for the new servers to accept the leader's connection and
+     * report their ids. */
+    uint64_t new_members_deadline_ns;
     /* The membership change fails if a majority of the new configuration is
      * still unreachable at this time. */
     uint64_t quorum_deadline_ns;
-    /* The membership change fails if the Raft core is still too busy to accept
-     * it at this time. */
+    /* The deadline for the Raft core to accept the membership change. The core
+     * refuses, for example, while an earlier change is in progress. */
     uint64_t until_ns;
     /* True once the Raft core has accepted the membership change. */
     bool submitted;
@@ -93,9 +97,9 @@ void changes_on_finished(void *self, uint64_t change_id,
  * configuration. Called once per event loop iteration while no membership
  * change is in progress. */
 void address_update_poll(struct server *server);
-/* Copies the configuration's members to `wanted`. A member that is known to
- * have moved gets its new address in the copy. Returns true if any address was
- * changed. */
+/* Fills in *wanted with the current members and their latest known addresses.
+ * Returns true if any of these addresses differs from the one in the
+ * configuration. */
 bool address_update_build(const struct server *server,
                           struct raft_change *wanted);
 
@@ -109,19 +113,20 @@ bool target_config_build(struct server *server,
                          const struct request_params *params, char *reason,
                          size_t bytes);
 
-/* Returns true if the server that responds at `member`'s address has an id that
- * is not in the configuration. This usually means that the member's data
- * directory was wiped, which gives a server a new id. */
+/* Returns true if a non-member now answers at `member`'s address. Usually it is
+ * the same machine with a wiped data directory, because wiping gives a server a
+ * new id. */
 bool target_config_is_replaced(const struct server *server,
                                const struct raft_member *member);
-/* Returns true if a majority of the requested configuration is connected to
- * this leader. Otherwise `reason` names the unreachable members. Servers being
- * added count as connected, because they have already responded. */
+/* Returns true if a majority of the new configuration is connected to this
+ * leader. Otherwise writes the unreachable members to `reason`. New servers
+ * count as connected, because the leader has just contacted them to learn their
+ * ids. */
 bool target_config_has_quorum(const struct server *server, char *reason,
                               size_t bytes);
-/* Replaces member `i` of the requested member list with a new server at the
- * same address. Used when a server has come back with a wiped data directory,
- * and so with a new id. */
+/* Treats member `i` of the new configuration as a new server at the same
+ * address. Used after the member's data directory was wiped. The directory held
+ * the server's id, so the server now has a different one. */
 void target_config_replace(struct server *server, size_t i);
 
 /* ---- new_members.c --------------------------------------------------------
@@ -132,7 +137,7 @@ enum new_members_state {
      * cluster or to ours. */
     NEW_MEMBERS_READY,
     NEW_MEMBERS_WAITING, /* some new servers have not responded yet */
-    /* A server cannot become a member; `reason` explains why. */
+    /* One of the new servers cannot become a member. */
     NEW_MEMBERS_FAILED
 };
 
@@ -149,10 +154,14 @@ bool new_members_is_listed(const struct raft_change *change, raft_server_id id,
  * arrived. */
 void new_members_discover(struct server *server, uint64_t since_ns);
 
-/* Checks whether all servers being added have responded. Once they have, asks
- * any that belong to a different cluster to leave it and join this one. Called
- * once per event loop iteration, until the membership change is submitted to
- * the Raft core. */
+/* Checks whether the leader has learned the ids of all new servers. On failure,
+ * writes an explanation to `reason`.
+ *
+ * A new server may already be running as a cluster of its own. Once all ids are
+ * known, this function asks it to join our cluster instead.
+ *
+ * Called once per event loop iteration, until the change is submitted to the
+ * Raft core. */
 enum new_members_state new_members_poll(struct server *server, char *reason,
                                         size_t bytes);
 
@@ -171,20 +180,25 @@ void new_members_reset(struct server *server);
 
 /* ---- member_names.c ------------------------------------------------------ */
 
-/* Fills in the missing names in `members`, using the names that the servers
- * announced when they connected. Does nothing if any current or future member
- * might run a version that cannot decode names in a configuration. */
+/* Gives each unnamed server in `members` the display name that it sent when it
+ * connected.
+ *
+ * Older releases cannot decode a configuration that contains names. This
+ * function therefore does nothing unless all servers in `now` and `members`
+ * support names. */
 void member_names_fill(const struct server *server,
                        const struct raft_config *now,
                        struct raft_member *members, size_t count);
 
-/* Returns the name that the server with this id was started with, or "" if it
- * has none or it is unknown. The string is borrowed. */
+/* Returns the display name that server `id` was started with. Returns "" if the
+ * server has no name, or has not told us its name. The caller must not free the
+ * string. */
 const char *member_names_announced(const struct server *server,
                                    raft_server_id id);
 
-/* Returns true if all current members can decode a configuration that contains
- * names. */
+/* Returns true if the members' display names may be stored in the
+ * configuration. Older releases cannot decode names, so every member in `now`
+ * must run a recent release. */
 bool member_names_supported(const struct server *server,
                             const struct raft_config *now);
 

@@ -1,20 +1,21 @@
 /* SPDX-License-Identifier: MIT
  *
  * clone_id.c - generates the id of a cluster that is restored from existing
- * data. Comparing two such ids shows whether both clusters were restored from
- * the same data. */
+ * data.
+ *
+ * Clusters restored from the same data get ids with the same first 16 bits.
+ * This lets them notice when an operator has restored one backup twice. */
 #include "net/replica/membership/clone_id.h"
 
 #include "raft/storage/file_ops.h"
 
 enum { FAMILY_BITS = 16 };
 
-/* Hashes a number. The result supplies the first bits of a restored cluster's
- * id, and clusters that share these bits count as copies of each other.
+/* Hashes a number. Clusters restored from the same data recognize each other by
+ * an id prefix, which comes from this hash.
  *
- * The number may be the id of the original cluster. If its bits were used
- * unhashed, the original cluster would share them, and so would count as a copy
- * too. */
+ * The input may be the original cluster's id. Hashing keeps the original
+ * cluster from having that prefix too. */
 static uint64_t mix(uint64_t number)
 {
     return (number ^ number >> 32) * UINT64_C(0x9e3779b97f4a7c15);

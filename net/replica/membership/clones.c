@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT
  *
- * clones.c - decides which of several clusters restored from the same data
- * keeps serving.
- */
+ * clones.c - handles a backup that was restored on several machines. Each
+ * machine then forms its own cluster, called a clone. Their data would diverge
+ * if they all served clients, so this file picks one to serve. */
 #include "net/replica/membership/clones.h"
 
 #include <stdio.h>
@@ -11,25 +11,26 @@
 #include "net/replica/membership/clone_id.h"
 #include "net/replica/server.h"
 
-/* After a restore, this server looks for other clusters that were restored from
- * the same data. In each round of the search, it queries all known servers.
+/* A restored server delays client requests at first, in case another server has
+ * restored the same backup and should serve instead. To find out, it queries
+ * all the servers that it knows.
  *
- * Client requests wait for PROBE_ROUNDS rounds, because a server that is still
- * starting may miss the first. After GRACE_MS, one completed round is
+ * It normally waits for PROBE_ROUNDS rounds of queries, because a server that
+ * is still starting may miss the first. Once GRACE_MS has passed, one round is
  * enough. */
 enum { PROBE_ROUNDS = 2, GRACE_MS = 3000 };
 
-/* Recognizes a restored cluster by its huge log indexes. The first index of a
- * restored log is the time of the restore in microseconds, which is above 2^50.
- * An ordinary log starts at index 1 and never gets that far. */
+/* Recognizes a restored cluster by its huge log indexes. To avoid reusing the
+ * old cluster's indexes, a restore takes the current time in microseconds as
+ * its first index. That number is above 2^50, which an ordinary log never
+ * reaches. */
 bool clones_is_restored(const struct server *server)
 {
     return server->node != NULL &&
            raft_node_config(server->node)->index >> 50 != 0;
 }
 
-/* Returns true if this server is the only member of its cluster. Only such a
- * server looks for other clusters restored from the same data. */
+/* Returns true if this server is the only member of its cluster. */
 static bool is_alone(const struct server *server)
 {
     const struct raft_config *const config = raft_node_config(server->node);
@@ -72,9 +73,9 @@ bool clones_should_probe(const struct server *server,
                : hello->cluster_id == ours && clones_switch_interrupted(server);
 }
 
-/* Connects to another cluster that was restored from the same data as ours.
- * Only one of the two may keep serving, but the other cluster may not know
- * about ours yet. The connection gives it this server's address. */
+/* Connects to another cluster that was restored from the same data as ours. The
+ * other cluster may not know about ours yet. Our connection tells it where we
+ * are, so that it too can work out which of the two should serve. */
 static void dial(struct server *server,
                  const struct cluster_clone *cluster_clone)
 {
@@ -121,9 +122,9 @@ void clones_decide(struct clones *clones, const struct cluster_clone *self,
                    const struct cluster_clone *first)
 {
     if (first->cluster_id == 0 && clones->must_yield) {
-        /* We earlier found a cluster that should serve instead of ours, but
-         * cannot find it now. Keep refusing requests, because that cluster may
-         * be only briefly unreachable. */
+        /* We stopped serving in favor of another cluster restored from the same
+         * data, and now we cannot reach it. Keep refusing requests, because it
+         * may still be serving clients. */
         return;
     }
     clones->first = *first;

@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: MIT
  *
- * clones.h - chooses which cluster keeps serving when several were created from
- * the same data. Such clusters are called "clones".
+ * clones.h - handles "clones": separate clusters that were created from the
+ * same data. Only one clone may serve clients, or their data would diverge.
  *
  * For example, restoring one backup on three machines creates three
- * single-server clusters. Each server finds the other two by querying the
- * addresses in its --join or --peers flag every second.
+ * single-server clusters. They find each other by querying the addresses in
+ * --join or --peers every second. Then they all pick the same winner (see enum
+ * clone_rank).
  *
- * All clones compute the same ranking. The highest-ranked clone serves, and the
- * others join it. A clone that has already accepted writes cannot join, because
- * diverged logs cannot be merged. It rejects all requests instead.
+ * A loser that has accepted no writes joins the winner. A loser with writes
+ * rejects all requests, because diverged logs cannot be merged.
  *
  * Functions with a `server` parameter run on the event loop thread. */
 #ifndef NET_REPLICA_MEMBERSHIP_CLONES_H
@@ -25,43 +25,43 @@
 struct net_hello;
 struct server;
 
-/* The priority of a cluster among several that were restored from the same
- * data. The highest-ranked cluster keeps serving. On a tie, the smaller cluster
- * id wins. */
+/* Restoring one backup on several machines creates several clusters, called
+ * clones. Only the clone with the highest rank keeps serving. The ranks are
+ * listed from lowest to highest. On a tie, the smaller cluster id wins. */
 enum clone_rank {
     CLONE_UNWRITTEN,
     CLONE_WRITTEN,
-    /* The cluster has several members, or was given no other servers' addresses
-     * to query. Such a cluster does not look for other copies of its data, and
-     * always keeps serving. It therefore has the highest rank. */
+    /* A cluster that never stops serving in favor of another one. Either it has
+     * several members, or it was started without --join and --peers. */
     CLONE_ESTABLISHED
 };
 
 struct cluster_clone {
-    uint64_t cluster_id; /* 0 if this struct describes no cluster */
+    /* The id of the cluster that this struct describes; 0 if the struct is
+     * unused. */
+    uint64_t cluster_id;
     enum clone_rank rank;
     char http[ADDRESS_BYTES];
-    /* The Raft address of the cluster's first member. */
+    /* The address at which one member of this cluster accepts Raft
+     * connections. */
     char raft[RAFT_MAX_ADDRESS_BYTES];
 };
 
 struct clones {
-    /* When this server began searching for other clusters restored from the
-     * same data; 0 if it is not searching. */
+    /* When this server began to search for clones; 0 if it is not searching. A
+     * clone is another cluster that was restored from the same data as ours. */
     uint64_t began_ns;
-    /* How many times this server has asked all known servers which cluster they
-     * belong to. */
+    /* The number of finished rounds in the search for clones (other clusters
+     * restored from our data). Each round queries all known servers. */
     unsigned probe_count;
-    /* Of the other clusters found so far that were restored from the same data
-     * as ours, the one with the highest priority to keep serving (see enum
-     * clone_rank). */
+    /* The clone with the best claim to keep serving, not counting our own
+     * cluster. Clones are clusters restored from the same data. */
     struct cluster_clone first;
-    /* The id of the last cluster that this server contacted to report that both
-     * clusters were restored from the same data. */
+    /* The id of the clone (a cluster restored from our data) that we last
+     * announced ourselves to. It keeps us from repeating the announcement. */
     uint64_t notified_cluster;
-    /* True if this server's cluster must stop serving clients. A higher-ranked
-     * cluster was restored from the same data, and only one of the two may
-     * serve. */
+    /* True if this server must stop serving clients. Another cluster was
+     * restored from the same data, and will serve instead. */
     bool must_yield;
     bool warned;
 };
@@ -70,54 +70,53 @@ struct clones {
  * --force-new-cluster. */
 bool clones_is_restored(const struct server *server);
 
-/* If several clusters were restored from the same data, only the highest-ranked
- * one may serve. The caller searches for such clusters, and reports its
- * progress here once per event loop iteration. This function then sets
- * server->clones.must_yield if our cluster must stop serving.
+/* Decides whether our cluster must stop serving in favor of a clone: another
+ * cluster restored from the same data. Stores the answer in
+ * server->clones.must_yield. Returns true if the search for clones should
+ * continue.
  *
- * `may_probe` is false if the caller can no longer search. `first` is the
- * highest-ranked other cluster found so far. `probe_count` is how many times
- * the caller has queried all known servers.
- *
- * Returns true if the caller should keep searching. */
+ * The caller does the search, and passes its progress once per event loop
+ * iteration:
+ * - `may_probe` is false if the caller can no longer search.
+ * - `first` is the best clone found so far, according to clone_outranks().
+ * - `probe_count` is the number of times it has queried all known servers. */
 bool clones_poll(struct server *server, bool may_probe,
                  const struct cluster_clone *first, unsigned probe_count);
 
-/* Returns "written" if this server's cluster has accepted a write since it was
- * restored, and "unwritten" if not. Among clusters restored from the same data,
- * a "written" one is preferred as the one that keeps serving. Returns NULL
- * unless this server is searching for such clusters. */
+/* Returns "written" if our cluster has accepted a write since it was restored,
+ * and "unwritten" if not. Clusters restored from the same data compare this
+ * value to decide which of them keeps serving. Returns NULL if this server is
+ * not searching for such clusters. */
 const char *clones_rank_text(const struct server *server);
 
-/* Returns true if this server has left its own cluster to join another, but has
- * not received the new cluster's configuration yet. A restart at the wrong
- * moment can leave the server in this state. */
+/* Returns true if this server is halfway through moving to another cluster. It
+ * has discarded its old log, but has not received the new cluster's
+ * configuration. This can happen if the server restarts between those two
+ * steps. */
 bool clones_switch_interrupted(const struct server *server);
 
-/* Compares our cluster (`self`) with `first`, the highest-ranked other cluster
- * that was restored from the same data. Only one of them may serve. Sets
- * clones->must_yield if ours is the one that must stop. */
+/* Decides which of two clusters restored from the same data keeps serving: ours
+ * (`self`) or the other (`first`). Sets clones->must_yield if ours must
+ * stop. */
 void clones_decide(struct clones *clones, const struct cluster_clone *self,
                    const struct cluster_clone *first);
 
-/* Returns true if this server needs details of a newly connected peer's
- * cluster, which the probe_clone hook then fetches. There are two such cases.
- * Either both clusters were restored from the same data, so one must stop
- * serving. Or this server began to join the peer's cluster, and must still
- * finish joining. */
+/* Returns true if this server should ask a newly connected peer for details of
+ * the peer's cluster. It needs them in two cases:
+ * - Both clusters were restored from the same data, so one must stop serving.
+ * - This server is halfway through joining the peer's cluster. */
 bool clones_should_probe(const struct server *server,
                          const struct net_hello *hello);
 
-/* Returns true while client requests must wait, just after this server was
- * restored from a backup or a data directory. An operator may have restored the
- * same data on several machines, creating several clusters. Only one may serve,
- * so this server first looks for the others. */
+/* Returns true while a freshly restored server must delay client requests. The
+ * same data may have been restored on another machine too. If both served
+ * clients, their data would diverge, so this server first looks for the
+ * other. */
 bool clones_in_grace_period(const struct server *server);
 
-/* Returns true if this server must reject client requests, because another
- * cluster was restored from the same data and should serve instead of ours (see
- * clone_outranks()). If so, writes an explanation and advice for the operator
- * to `reason`. */
+/* Returns true if this server must reject client requests, and then writes
+ * advice for the operator to `reason`. This happens when one backup was
+ * restored as two clusters, and the other cluster was chosen to serve. */
 bool clones_must_yield(const struct server *server, char *reason, size_t bytes);
 
 /* Given two clusters restored from the same data, returns true if `one` should

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: MIT
  *
- * forwarded_changes.c - forwards membership changes to the leader, and returns
- * its replies.
- */
+ * forwarded_changes.c - lets a follower pass a membership change to the leader,
+ * and report the leader's answer to the client. */
 #include "net/replica/membership/forwarded_changes.h"
 
 #include <stdlib.h>
@@ -160,9 +159,9 @@ static void finish_change(struct server *server,
 {
     const enum request_outcome outcome = bytes[REPLY_OUTCOME_AT];
     const struct request_params *params = request_params_of(change->request);
-    /* A successful change normally completes once this server has applied the
-     * new configuration. A removed server may never receive that configuration.
-     * A change that removes this server therefore completes at once. */
+    /* After the leader reports success, we normally wait until we have applied
+     * the new configuration. Skip that wait if the change removes this server,
+     * because the leader might stop sending us entries first. */
     const bool removes_self = params->change == REQUEST_MEMBERS_REMOVE &&
                               params->members[0].id == server->status.raft.id;
 
@@ -174,8 +173,8 @@ static void finish_change(struct server *server,
                           (int)(byte_count - REPLY_REASON_AT),
                           (const char *)bytes + REPLY_REASON_AT);
     }
-    /* If neither branch above ran, the server that replied has lost leadership.
-     * The change stays pending, and is sent to the next leader. */
+    /* Any other outcome, such as REQUEST_NOT_LEADER, means that the sender no
+     * longer leads. We keep the change, and resend it to the next leader. */
 }
 
 static void handle_reply(struct server *server, const uint8_t *bytes,

@@ -25,9 +25,9 @@ struct forwarded_change {
     /* The term in which this change was last sent to a leader; 0 if it has not
      * been sent. */
     raft_term sent_term;
-    /* The log index of the new configuration; 0 until the leader reports
-     * success. The request completes once this server has applied that
-     * index. */
+    /* The log index of the new configuration; 0 until the leader reports that
+     * the membership change succeeded. We answer the client once we have
+     * applied this index. */
     raft_index done_index;
 };
 
@@ -42,10 +42,13 @@ struct server;
  * server can be forwarded. Returns false for any other request, or if too many
  * are already pending; the caller must then complete the request. */
 bool forwarded_changes_submit(struct server *server, struct request *request);
-/* Sends, completes or times out the forwarded changes. Called once per event
- * loop iteration. */
+/* Sends waiting membership changes from this follower to the leader. Also
+ * answers the clients whose changes have finished or timed out. Called once per
+ * event loop iteration. */
 void forwarded_changes_poll(struct server *server);
-/* Completes all forwarded changes at shutdown. */
+/* At shutdown, answers every client that is still waiting for a forwarded
+ * membership change. Reports REQUEST_UNKNOWN if the change was sent but the
+ * leader has not replied. */
 void forwarded_changes_stop(struct server *server);
 /* Handles a message from another member if it is a forwarded change or a reply
  * to one. Returns false for any other message. */

@@ -18,8 +18,8 @@ void join_dial(struct server *server)
 
     for (size_t i = 0; i < options->peer_count; i++) {
         if (i != options->self_peer_index) {
-            /* The peer's server id is not known yet, so it stays 0, which
-             * accepts any server at this address. */
+            /* We do not know the peer's id yet. An id of 0 tells the network
+             * layer to accept any server at this address. */
             targets[count] = (struct net_target){0};
             memcpy(targets[count++].address, options->peers[i], ADDRESS_BYTES);
         }
@@ -102,7 +102,7 @@ void join_on_invite(struct server *server, const struct net_hello *by)
              by->raft_address);
 }
 
-/* ---- Joining or creating a cluster, checked in each loop iteration ------- */
+/* ---- Joining or creating a cluster --------------------------------------- */
 
 static int accept_invitation(struct server *server)
 {

@@ -21,18 +21,21 @@
 
 struct server;
 
-/* State for detecting that this server lost its data and then created a second
- * cluster by accident. In that case, members of its old cluster keep connecting
- * to its address (self_bootstrap.c). */
+/* State for detecting an accidental second cluster (self_bootstrap.c). A server
+ * that loses its data and restarts with --bootstrap creates a new cluster. It
+ * notices the mistake when members of its old cluster connect to it. */
 struct self_bootstrap {
-    /* The handshake of the last peer that tried to reach another server id at
-     * our address. That id may have been ours before we lost our data. */
+    /* The handshake of the last peer that connected to us, but expected a
+     * server with a different id. Such a peer suggests that we lost our data,
+     * including our old id, and really belong to its cluster. */
     struct net_hello expected_by;
-    /* When the peer in `expected_by` last connected; 0 if no such peer has. */
+    /* The last time that a peer connected to us while expecting a different
+     * server id; 0 if that has never happened. */
     uint64_t expected_ns;
-    /* After creating a cluster, this server delays client requests until this
-     * time. The server may have lost its data and forgotten an older cluster.
-     * The delay gives that cluster's members time to connect. */
+    /* A server that has just created a cluster delays client requests until
+     * this time. It may really be a member of an older cluster that has lost
+     * its data. If so, the other members will connect during the delay and
+     * reveal the mistake. */
     uint64_t grace_until_ns;
     bool warned;
 };
@@ -46,7 +49,9 @@ struct join {
      * has. */
     uint64_t invited_into;
     char invited_by[ADDRESS_BYTES];
-    /* Members that connected to us while we had no configuration. */
+    /* The members of our cluster that have connected to us. A server that has
+     * just joined has no configuration yet, so this is how it learns their
+     * addresses. */
     struct net_target inbound_members[RAFT_MAX_SLOTS];
     size_t inbound_member_count;
     /* True if inbound_members has changed since the last join_dial(). */
@@ -58,8 +63,9 @@ struct join {
      * cluster repeats its request within a minute of the previous one, the
      * refusal is not logged. */
     uint64_t declined_cluster;
-    /* When this server last refused to join `declined_cluster`. Used to limit
-     * how often refusals are logged. */
+    /* The time at which this server last refused to join the cluster
+     * `declined_cluster`. Used to rate-limit the log messages about
+     * refusals. */
     uint64_t declined_ns;
     /* The last logged reason why this server cannot join or create a cluster
      * yet; "" if none was logged. */
@@ -75,20 +81,19 @@ struct join {
     char rejection_reason[JOIN_REASON_BYTES];
 };
 
-/* Connects to the initial peers, and to the members that have connected to
- * us. */
+/* Opens connections for a server that has no configuration to take addresses
+ * from. It connects to the servers listed in --peers. It also connects back to
+ * the members that have connected to it, so that it can reply to them. */
 void join_dial(struct server *server);
 
-/* Handles the handshake message (HELLO) of a newly connected peer.
- *
- * Invites the peer to join, if it is in our configuration but has no cluster
- * yet.
- *
- * Saves the peer's address in order to connect back, if the peer is a fellow
- * member and we have no configuration yet.
- *
- * Calls the probe_clone hook to learn more about the peer's cluster, if that
- * may be a restored copy of ours. */
+/* Handles the handshake message (HELLO) of a newly connected peer. There are
+ * three cases:
+ * - The peer is a new member that does not know our cluster's id yet. We invite
+ *   it to join.
+ * - We are the new member, and have no configuration yet. We save the peer's
+ *   address, so that we can connect back.
+ * - The peer's cluster may have been restored from the same data as ours. We
+ *   ask for details through hooks.probe_clone. */
 void join_on_hello(struct server *server, const struct net_hello *hello);
 /* Records that the peer `by` has invited this server into its cluster. The next
  * join_poll() joins that cluster. The invitation is ignored if this server
@@ -96,10 +101,11 @@ void join_on_hello(struct server *server, const struct net_hello *hello);
  * list the peer. */
 void join_on_invite(struct server *server, const struct net_hello *by);
 
-/* Creates a cluster, joins one, or moves this server to another cluster,
- * whichever is due. Called once per event loop iteration. Returns 0 or an exit
- * code. If the server then has a cluster but server->node is NULL, the caller
- * must call server_start_node(). */
+/* Takes the next step toward creating or joining a cluster. Called once per
+ * event loop iteration. Returns 0, or an exit code on failure.
+ *
+ * This function does not start Raft. Once the server has a cluster, the caller
+ * must call server_start_node() whenever server->node is NULL. */
 int join_poll(struct server *server);
 
 /* ---- switch_cluster.c ---------------------------------------------------- */
@@ -109,9 +115,9 @@ int join_poll(struct server *server);
 void switch_cluster_on_request(struct server *server,
                                const struct net_hello *by);
 
-/* Responds if another cluster has asked this server to join it: either
- * declines, or abandons this server's own cluster and joins. Returns 0 or an
- * exit code. */
+/* Answers a leader that wants to add this server, although this server already
+ * has a cluster of its own. The server either declines, or discards its own
+ * cluster and joins the leader's. Returns 0, or an exit code on failure. */
 int switch_cluster_poll(struct server *server);
 
 /* ---- bootstrap.c --------------------------------------------------------- */
@@ -121,19 +127,18 @@ int switch_cluster_poll(struct server *server);
 void bootstrap_wait_reason(const struct server *server, char *reason,
                            size_t bytes);
 
-/* Checks that all initial servers list the same peers and run the same state
- * machine. Servers with different but overlapping lists could otherwise create
- * two clusters. Also sends the peers a checksum of our list, for their own
- * check.
+/* Checks that the servers about to form a cluster have the same --peers list
+ * and the same state machine. With different but overlapping lists, they could
+ * create two clusters. Also sends them a checksum of our list.
  *
- * Call this after bootstrap_wait_reason(), with the same `reason` buffer. If
- * this check finds a reason to wait, it writes that to the buffer. Create the
- * cluster only if `reason` is empty after both calls. */
+ * Call this after bootstrap_wait_reason(), with the same `reason` buffer. Each
+ * function writes there why the cluster cannot be created yet. Create it only
+ * if `reason` is empty after both calls. */
 void bootstrap_check_peers(struct server *server, char *reason, size_t bytes);
 
-/* Returns true if the sender of this handshake message is in our list of
- * initial servers (--peers), even if the list spells its address
- * differently. */
+/* Returns true if the sender of `hello` is listed in --peers. The sender is
+ * matched by its address, or by the id of the server that we reached at a
+ * listed address. */
 bool bootstrap_is_listed_peer(const struct server *server,
                               const struct net_hello *hello);
 
@@ -150,32 +155,35 @@ int bootstrap_alone(struct server *server);
  * has accepted no write. */
 bool self_bootstrap_is_empty(const struct server *server);
 
-/* Records that a member of another cluster has connected to this address, but
- * expected a different server id. This suggests that this server belonged to
- * that cluster before it lost its data. */
+/* Records that a member of another cluster connected to us, but expected a
+ * server with a different id. The likely explanation is that we used to be that
+ * server, and have lost our data. */
 void self_bootstrap_on_expected(struct server *server,
                                 const struct net_hello *by);
 
-/* Returns true while client requests must wait, for about a second after an
- * empty single-server cluster starts.
+/* Returns true for about the first second of a new, empty single-server
+ * cluster. Client requests must wait during that time.
  *
- * This server may have lost its data and created a second cluster by accident.
- * The wait gives the members of its old cluster time to connect, which reveals
- * the mistake. */
+ * The new cluster may be a mistake: this server may belong to an older cluster,
+ * but have lost its data. The wait gives the older cluster time to contact
+ * us. */
 bool self_bootstrap_in_grace_period(struct server *server);
 
-/* Returns true if this server must reject requests, because it seems to have
- * lost its data and created a second cluster by accident. The evidence is that
- * its cluster is empty, and that another cluster expects a member at its
- * address. If so, writes an explanation and advice for the operator to
- * `reason`. */
+/* Returns true if this server must reject requests, and then writes advice for
+ * the operator to `reason`.
+ *
+ * This happens when our cluster holds no data, and another cluster keeps
+ * contacting us as if we were its member. We probably are that member, and
+ * created a second cluster after losing our data. */
 bool self_bootstrap_must_yield(const struct server *server, char *reason,
                                size_t bytes);
 
-/* Returns true if this server must reject requests, because its cluster is a
- * duplicate of another one. A duplicate comes from restoring the same data
- * twice, or from bootstrapping again after losing the data. If so, writes an
- * explanation to `reason`. */
+/* Returns true if this server must reject requests, and then writes an
+ * explanation to `reason`.
+ *
+ * This happens when an operator has created a second cluster by accident.
+ * Either the same data was restored twice, or a server lost its data and
+ * bootstrapped again. */
 bool join_must_yield(const struct server *server, char *reason, size_t bytes);
 
 /* ---- not_ready.c --------------------------------------------------------- */
@@ -183,8 +191,9 @@ bool join_must_yield(const struct server *server, char *reason, size_t bytes);
 /* Logs what this server is waiting for before it can join a cluster, unless
  * `reason` is unchanged since the last call. */
 void not_ready_log_uninitialized(struct server *server, const char *reason);
-/* Writes to `reason` what this server is waiting for. Used when it has neither
- * a cluster nor a list of initial servers. */
+/* Writes to `reason` what this server needs in order to join a cluster. Used
+ * for a new server that was started without --peers, and so waits to be
+ * added. */
 void not_ready_join_reason(const struct server *server, char *reason,
                            size_t bytes);
 
@@ -198,9 +207,10 @@ void not_ready_leaderless_reason(const struct server *server, char *reason,
 
 /* The buffer size for the reason that a member is disconnected. */
 enum { DOWN_REASON_BYTES = sizeof((struct net_peer_stats *)0)->reason };
-/* Reports the connection state of each member in three arrays: whether it is
- * connected, whether it uses TLS, and why it is down. This server, `self`,
- * always counts as connected. */
+/* Reports our connection to each member. up[i] is true if member i is
+ * connected, and encrypted[i] then tells whether the connection uses TLS. For a
+ * disconnected member, down_reasons[i] says why. This server, `self`, always
+ * counts as connected. */
 void not_ready_member_links(const struct server *server, raft_server_id self,
                             bool up[], bool encrypted[],
                             char (*down_reasons)[DOWN_REASON_BYTES]);

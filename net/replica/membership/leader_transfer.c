@@ -9,10 +9,10 @@ void leader_transfer_submit(struct server *server, struct request *request)
 {
     struct leader_transfer *leader_transfer = &server->leader_transfer;
     const raft_server_id to = request_params_of(request)->to;
-    /* Only one client at a time can wait for the result of a leadership
-     * transfer, so reject a second request. We cannot leave this check to the
-     * Raft core. The core may already have given up on the first transfer while
-     * its client is still waiting, and would then accept another. */
+    /* Reject the request if another client is still waiting for a leadership
+     * transfer, because we can track only one. The Raft core's own check is not
+     * enough: the core may give up on a transfer before we have answered that
+     * client. */
     const enum raft_error error = leader_transfer->request != NULL
                                       ? RAFT_EBUSY
                                       : raft_node_transfer(server->node, to);

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MIT
  *
- * member_names.c - stores the members' names in the configuration at the next
- * membership change. A member's name is then known even while it is down. */
+ * member_names.c - stores the servers' display names in the configuration, so
+ * that a member's name is known even while it is down. The names are added
+ * whenever a membership change writes a new configuration. */
 #include <stdio.h>
 #include <string.h>
 
@@ -13,7 +14,7 @@ static bool is_self(const struct server *server, raft_server_id id)
     return id == storage_identity(server->storage)->server_id;
 }
 
-/* ---- Checking that all members can decode names in a configuration ------- */
+/* ---- Checking that no member is too old to support display names --------- */
 
 static bool has_names(const struct raft_member *members, size_t count)
 {
@@ -41,12 +42,12 @@ static bool all_read_names(const struct server *server,
     return true;
 }
 
-/* Returns true if the new configuration may contain member names. Older
- * versions cannot decode names, so all current members (`now`) and future
- * members (`members`) must run a recent version.
+/* Returns true if the members' display names may be stored in the new
+ * configuration. Older releases of this software cannot decode names. So the
+ * current members (`now`) and the new ones (`members`) must all run a recent
+ * release.
  *
- * If one of these members already has a name, names are in use anyway, and the
- * versions are not checked. */
+ * The check is skipped if either list already contains a name. */
 static bool may_have_names(const struct server *server,
                            const struct raft_config *now,
                            const struct raft_member *members, size_t count)
@@ -66,8 +67,9 @@ bool member_names_supported(const struct server *server,
 
 /* ---- Finding each member's name ------------------------------------------ */
 
-/* A server that was started without a name announces its address as its name.
- * An address can change, so such a server is treated as having no name. */
+/* Returns the display name of server `id`, or "" if it has none. A server's
+ * name defaults to its address. That default does not count as a name, because
+ * the address can change. */
 const char *member_names_announced(const struct server *server,
                                    raft_server_id id)
 {

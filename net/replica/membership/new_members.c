@@ -2,10 +2,12 @@
  *
  * new_members.c - learns the ids of the servers that a membership change adds.
  *
- * The request gives their addresses. The leader connects to each server and
+ * The operator gives their addresses. The leader connects to each server and
  * reads its id from the handshake. The change fails if a server does not
- * respond or has an unexpected id. Once all ids are known, any new server with
- * its own cluster is asked to join ours instead. */
+ * respond or has an unexpected id.
+ *
+ * A new server that was started with --bootstrap already forms a cluster by
+ * itself. Once all ids are known, the leader asks it to join ours instead. */
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -13,19 +15,19 @@
 #include "net/replica/server.h"
 #include "raft/base/numbers.h"
 
-/* Timeouts for adding a server. The new server has DIAL_S seconds to respond.
- * If it belongs to another cluster, it then has SWITCH_S seconds to leave that
- * cluster. Together these stay below a client's 10 s timeout.
- *
- * A request that waited in the queue is closer to that timeout. The new server
- * then gets less than DIAL_S to respond, but at least MIN_DIAL_MS. */
+/* Timeouts for adding a server, chosen to fit within the client's 10 s timeout.
+ * - DIAL_S is the time for the new server to answer our connection. It is
+ *   shortened if the request had to wait for earlier membership changes.
+ * - MIN_DIAL_MS is the minimum to which DIAL_S can be shortened.
+ * - SWITCH_S is the time for the new server to leave its own cluster, if
+ *   any. */
 enum {
     DIAL_S = 6,
     SWITCH_S = 3,
     MIN_DIAL_MS = 200,
-    /* The leader may discover late that a member's address now belongs to a
-     * server with a new id. It must then reconnect to that server, and extends
-     * the deadline so that at least this much time remains. */
+    /* The minimum time allowed for reconnecting to a member that turns out to
+     * have a new id. new_members_deadline_ns is extended if less time
+     * remains. */
     REPLACEMENT_MS = 1000
 };
 
@@ -99,8 +101,8 @@ static void dial(struct server *server, bool request_switch)
 
         if (raft_config_slot(config, member->id) < 0) {
             targets[count] = (struct net_target){
-                /* The id is 0 while it is still unknown, which accepts any
-                 * server at this address. */
+                /* The id is 0 if we do not know it yet. The network layer then
+                 * accepts any server at this address. */
                 .server_id = member->id,
                 .request_switch =
                     request_switch && is_foreign(server, member->id)};
@@ -206,10 +208,10 @@ static void drop(struct changes *c, size_t i)
             following * sizeof c->maybe_replaced[0]);
 }
 
-/* Merges two entries of the requested member list that turn out to be the same
- * server, `id`, under different addresses. Entry `i` is removed, and the other
- * entry stays. If the remaining entry's address no longer works, that entry
- * takes over the address of entry `i`. */
+/* Handles a server, `id`, that appears twice in the new configuration under
+ * different addresses. Removes the duplicate at position `i`. The server keeps
+ * its other address if that still works, and otherwise gets the duplicate's
+ * address. */
 static void merge_duplicate(struct server *server, size_t i, raft_server_id id)
 {
     struct changes *c = &server->changes;
@@ -249,8 +251,8 @@ check_compatible(const struct server *server, const struct net_peer_stats *peer,
     return NEW_MEMBERS_READY;
 }
 
-/* Fills in the id of entry `i` of the requested member list, once the server at
- * that address has responded. Until then the id stays 0. */
+/* Learns the id of member `i` of the new configuration, from the server that
+ * answers at the member's address. The id stays 0 until a server answers. */
 static enum new_members_state identify(struct server *server, size_t i,
                                        char *reason, size_t bytes)
 {
@@ -294,8 +296,8 @@ static enum new_members_state identify(struct server *server, size_t i,
     return NEW_MEMBERS_READY;
 }
 
-/* Checks that no other server has taken over a new member's address since we
- * learned the member's id. */
+/* Checks that the server at a new member's address is still the one that first
+ * answered there. */
 static enum new_members_state recheck_identity(const struct server *server,
                                                size_t i, char *reason,
                                                size_t bytes)
@@ -359,11 +361,12 @@ static enum new_members_state identify_all(struct server *server, uint64_t now,
 
 /* ---- Asking a new server to leave its own cluster and join ours ---------- */
 
-/* Asks the servers being added to leave their own clusters and join ours.
+/* Asks each new server that runs as a cluster of its own to join our cluster
+ * instead.
  *
- * This server must not leave for another cluster itself after that, or it would
- * strand them. It therefore first records on disk that it stays in this cluster
- * for good. */
+ * Another leader could ask the same of us. If we agreed, the new servers would
+ * be left without a leader. So first record on disk that we stay in this
+ * cluster for good. */
 static void ask_to_switch(struct server *server)
 {
     struct changes *c = &server->changes;
@@ -424,9 +427,10 @@ enum new_members_state new_members_poll(struct server *server, char *reason,
 
 /* ---- Explaining why a membership change failed --------------------------- */
 
-/* Finds out whether a new server declined our invitation to join the cluster. A
- * server that accepts sends a new handshake with our cluster id. A connected
- * server that has not done so must have declined. */
+/* Called after a membership change has failed, to find out whether a new server
+ * refused to join. A server that joins sends a new handshake with our cluster
+ * id. By now, every connected server has had time to do so, so a missing
+ * handshake counts as a refusal. */
 bool new_members_declined(const struct server *server, char *reason,
                           size_t bytes)
 {

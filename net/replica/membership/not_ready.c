@@ -145,10 +145,9 @@ void not_ready_leaderless_reason(const struct server *server, char *reason,
                           reason, bytes);
     } else if (voters.yes >= voters.majority &&
                (status.writes_vote || status.role == RAFT_CANDIDATE)) {
-        /* A majority is connected, and an election is in progress: this server
-         * is a candidate or is saving its vote. The likely cause of the delay
-         * is a slow disk, because each server must store its vote before it
-         * replies. */
+        /* An election is in progress and a majority is connected, yet there is
+         * no leader. The likely cause is a slow disk, because each server must
+         * store its vote before it replies. */
         snprintf(reason, bytes,
                  "no leader is known yet: %zu of %zu members up; the election "
                  "is waiting for %s to save a vote",

@@ -2,22 +2,21 @@
  *
  * self_bootstrap.c - keeps an accidentally created cluster from serving.
  *
- * A cluster's first server may lose its data and restart with its usual
- * --bootstrap flag. It then creates a second cluster. The members of the old
- * cluster keep connecting to its address, which reveals the mistake. The server
- * rejects all requests while those connections continue, unless its new cluster
- * already holds data. */
+ * Suppose that a server loses its data, and restarts with its usual --bootstrap
+ * flag. It creates a second, empty cluster. But the members of its old cluster
+ * keep connecting to it. The server rejects all requests for as long as they
+ * do.
+ *
+ * A cluster that already holds data keeps serving, and only logs a warning. */
 #include <stdio.h>
 
 #include "net/replica/server.h"
 
-/* A server that has lost its data may create a second cluster by accident. The
- * members of its old cluster reveal the mistake, because they try to reconnect
- * every second.
- *
- * After creating a cluster, the server delays requests for GRACE_MS, to give
- * those members time to connect. If one does connect, the server rejects
- * requests until EXPECTED_FOR_MS after the last such connection. */
+/* A new cluster is probably a mistake if another cluster keeps contacting this
+ * server as one of its members. Members try to reconnect every second.
+ * - GRACE_MS is how long a new cluster delays requests, to wait for such a
+ *   contact.
+ * - EXPECTED_FOR_MS is how long it rejects requests after each such contact. */
 enum { GRACE_MS = 1100, EXPECTED_FOR_MS = 5000 };
 
 bool self_bootstrap_is_empty(const struct server *server)

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MIT
  *
- * switch_cluster.c - lets a server leave its single-server cluster when another
- * cluster asks it to join.
+ * switch_cluster.c - moves a server from its own single-server cluster into
+ * another cluster, whose leader wants to add it as a member.
  *
- * Leaving discards the server's log. The server therefore agrees only if its
- * cluster has accepted no write and added no other server. */
+ * Moving discards the server's log. The server therefore refuses once its own
+ * cluster has accepted a write or added a member. */
 #include <stdio.h>
 
 #include "net/replica/membership/clone_id.h"
@@ -17,9 +17,11 @@ void switch_cluster_on_request(struct server *server,
     server->join.switch_requested_by = *by;
 }
 
-/* Refuses a peer's request to join the peer's cluster. To keep peers from
- * flooding the log, at most one refusal per second is logged. If the same
- * cluster keeps asking, only the first refusal is logged. */
+/* Tells the peer `by` that this server will not join the peer's cluster.
+ *
+ * Prints at most one message per second about refusals, so that peers cannot
+ * flood our output. If the same cluster keeps asking, only the first refusal is
+ * printed. */
 static void decline(struct server *server, const struct net_hello *by)
 {
     const uint64_t now_ns = net_clock_ns();
@@ -46,14 +48,15 @@ static void decline(struct server *server, const struct net_hello *by)
     log_end(&line);
 }
 
-/* Discards all state of the old cluster: first the requests and the node, then
- * the stored data and the state machine's contents. */
+/* Discards everything from the cluster that this server is leaving. First fails
+ * the waiting requests and stops Raft. Then erases the stored data and resets
+ * the state machine. */
 static int discard_old_cluster(struct server *server, uint64_t into)
 {
     struct storage_error error;
 
-    /* No write can be in flight, because a server that has ever accepted a
-     * write refuses to change clusters. */
+    /* No write can be in flight. This server is leaving its cluster, which it
+     * does only if it has never accepted a write. */
     raft_assert(server->pending.count == 0);
     reads_complete_all(server, REQUEST_NOT_LEADER);
     writes_complete_all(server, REQUEST_NOT_LEADER);
@@ -78,9 +81,9 @@ static int discard_old_cluster(struct server *server, uint64_t into)
     return 0;
 }
 
-/* Reopens the data directory, and checks that it still holds the expected
- * server and cluster ids. If someone replaced the directory meanwhile, this
- * process must not continue as a different server. */
+/* Reopens the data directory, which was closed in order to move to another
+ * cluster. Someone could have replaced the directory while it was closed. So
+ * this function fails unless it finds the expected server and cluster ids. */
 static int reopen_directory(struct server *server, raft_server_id own_id,
                             uint64_t cluster_id)
 {
@@ -123,12 +126,10 @@ static int switch_to(struct server *server, const struct net_hello *by)
     return 0;
 }
 
-/* Returns true if this server may leave its cluster and join the cluster
- * `cluster_id`.
- *
- * Leaving discards this server's data. It is therefore forbidden once our
- * cluster has accepted a write or added a member. If our cluster holds restored
- * data, the other cluster must have been restored from the same data. */
+/* Returns true if this server may discard its own cluster and join the cluster
+ * `cluster_id`. No data may be lost that way, so two conditions must hold:
+ * - Our cluster has never accepted a write or added a member.
+ * - Our cluster is empty, or both clusters were restored from the same data. */
 static bool may_switch_to(const struct server *server, uint64_t cluster_id)
 {
     const struct storage_identity *const identity =
@@ -147,8 +148,9 @@ int switch_cluster_poll(struct server *server)
         return 0;
     }
     server->join.switch_requested_by = (struct net_hello){0};
-    /* Refuse to join the other cluster if this server may not leave its own, or
-     * is in the middle of a membership change. */
+    /* A peer has asked us to discard our cluster and join its own. Refuse if
+     * that could lose data, or if we are in the middle of a membership
+     * change. */
     if (server->node == NULL || server->changes.request != NULL ||
         !may_switch_to(server, by.cluster_id)) {
         decline(server, &by);

@@ -77,11 +77,12 @@ bool target_config_is_replaced(const struct server *server,
     return false;
 }
 
-/* Copies the current voters into the new member list, except for any voter that
- * the request replaces.
+/* Copies the current voters into the new member list, leaving out any that the
+ * request replaces.
  *
- * A voter whose data directory was wiped comes back with a new id. The operator
- * replaces such a voter by asking to add its address again. */
+ * Suppose that a voter's data directory is wiped, which gives the server a new
+ * id. The operator adds the server again, at the same address. Its old id is
+ * then left out here. */
 static void keep_current_voters(struct server *server,
                                 const struct request_params *params)
 {

@@ -52,9 +52,10 @@ int recovery_load_backup(const char *path,
 }
 
 /* Initializes the data directory as a new cluster that holds the state
- * machine's current state. On entry, *of describes the backup. On return, it
- * describes the new cluster's first snapshot. Returns 0, or -1 with *error
- * set. */
+ * machine's current state. Returns 0, or -1 with *error set.
+ *
+ * The parameter `of` is both input and output. The caller passes the backup's
+ * metadata, and gets back the metadata of the new cluster's first snapshot. */
 static int bootstrap(struct storage *s, const struct recovery_machine *machine,
                      const char *address, struct raft_snapshot *of,
                      struct storage_error *error)

@@ -60,12 +60,12 @@ static int dry_list(void *self, int directory,
     return real_of(self)->list(real_of(self)->self, directory, each, context);
 }
 
-/* Opens a file read-only.
+/* Replaces open() in a dry run, where nothing on disk may change. Every file is
+ * opened read-only.
  *
- * A dry run must not create files, but a caller that creates one still needs a
- * valid descriptor. Any descriptor will do, because writes are ignored. The
- * caller gets one for the existing file "lock", or for the directory itself if
- * "lock" is missing. */
+ * A caller that wants to create a file still needs a valid descriptor, although
+ * its writes are ignored. So we open the existing file "lock" instead. If there
+ * is no such file, we open the directory itself. */
 static int dry_open(void *self, int directory, const char *name, int flags)
 {
     const struct file_ops *const real = real_of(self);
@@ -80,7 +80,7 @@ static int dry_open(void *self, int directory, const char *name, int flags)
     return handle;
 }
 
-/* ---- Operations that would change files, and so do nothing --------------- */
+/* ---- Operations that a dry run skips, because they change files ---------- */
 
 static ssize_t dry_write(void *self, int file, const void *bytes, size_t count,
                          off_t offset)

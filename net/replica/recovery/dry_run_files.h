@@ -20,9 +20,9 @@ struct dry_run_files {
     bool wrote_identity;
 };
 
-/* Returns file operations that read through dry_run->real and change nothing.
- * `dry_run` must outlive the result, and the data directory must already
- * exist. */
+/* Returns file operations that never change anything on disk. They pass reads
+ * on to the real file operations in dry_run->real. `dry_run` must outlive the
+ * result, and the data directory must already exist. */
 struct file_ops dry_run_file_ops(struct dry_run_files *dry_run);
 
 #endif

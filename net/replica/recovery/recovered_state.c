@@ -4,9 +4,9 @@
  * data directory holds. It follows the same rules as a starting server. */
 #include "net/replica/recovery/recovered_state.h"
 
-/* Returns true if the log connects to the snapshot: it starts right after the
- * snapshot, or contains the snapshot's last entry. A starting server discards a
- * log that does not connect (see raft_start_with_snapshot()). */
+/* Returns true if the log holds the snapshot's last entry, or starts right
+ * after that entry. Any other log is discarded when a server starts (see
+ * raft_start_with_snapshot()). */
 static bool holds_last_of(const struct raft_slice *log,
                           const struct raft_snapshot *snapshot)
 {
@@ -19,9 +19,9 @@ static bool holds_last_of(const struct raft_slice *log,
                snapshot->last_term;
 }
 
-/* Stores the log's latest configuration in recovered_state->config. That
- * configuration applies whether or not it is committed (section 6). Returns 0,
- * or the index of the configuration entry if it cannot be decoded. */
+/* Stores the log's latest configuration in recovered_state->config, whether or
+ * not it is committed (section 6). Returns 0 on success. If the configuration
+ * entry cannot be decoded, returns that entry's index. */
 static raft_index read_config(const struct raft_slice *log,
                               struct recovered_state *recovered_state)
 {
@@ -30,8 +30,8 @@ static raft_index read_config(const struct raft_slice *log,
         const raft_index index = log->first_index + i - 1;
 
         if (index <= recovered_state->snapshot_index) {
-            /* The snapshot's configuration already covers this entry and all
-             * earlier ones. */
+            /* Stop searching. The remaining entries are part of the snapshot,
+             * and we already have the snapshot's configuration. */
             break;
         }
         if (entry->type == RAFT_ENTRY_CONFIG) {

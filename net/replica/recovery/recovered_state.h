@@ -41,9 +41,8 @@ raft_index recovered_state_read(const struct raft_start *start,
 bool recovered_state_is_sole_voter(
     const struct recovered_state *recovered_state);
 
-/* Returns true if this directory must be rewritten as a new single-server
- * cluster before its server can run alone. Returns false if the server can
- * already start on it and form a quorum by itself. */
+/* Returns false if a server can already run alone on this data directory, as
+ * the only voter. Returns true if recovery must first rewrite the data. */
 bool recovered_state_needs_recovery(
     const struct recovered_state *recovered_state);
 

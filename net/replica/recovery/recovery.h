@@ -29,9 +29,10 @@ struct recovery_machine {
      * entry. That happens if the data directory was written by a different
      * application, or by a newer version. */
     bool (*can_apply)(const struct raft_entry *entry);
-    /* Optional. Called just before the state `held` is saved as a recovered
-     * cluster's first snapshot. It tells the state machine that snapshot's log
-     * index, which is higher than every index in the old log. */
+    /* Optional. Tells the state machine the log index of a recovered cluster's
+     * first snapshot, just before the snapshot is saved. `index` is higher than
+     * every index in the old log. `held` is the copy of the state that will be
+     * saved. */
     void (*rebase)(void *held, raft_index index);
 };
 
@@ -43,13 +44,13 @@ struct recovery_directory {
 
 /* ---- backup.c ------------------------------------------------------------ */
 
-/* Opens and verifies the server's newest snapshot, for use as a backup. On
- * failure, returns NULL and fills in *error. The file stays readable even if a
- * newer snapshot replaces it.
+/* Opens and verifies the server's newest snapshot, for use as a backup. The
+ * file stays readable even if a newer snapshot replaces it. On failure, returns
+ * NULL and fills in *error.
  *
- * Any thread may call this, but the server's storage must stay open during the
- * call. A server closes its storage when it switches to another cluster, so
- * call server_finalize_cluster_id() first to forbid a switch. */
+ * Any thread may call this, but server_finalize_cluster_id() must have run
+ * first. Otherwise the server could join another cluster, and close its storage
+ * during the call. */
 struct snapshot_file_reader *recovery_open_backup(struct server *server,
                                                   struct storage_error *error);
 

@@ -55,7 +55,7 @@ bool recovery_write_backup(struct server *server, const char *path)
     return is_written || fail(&error);
 }
 
-/* ---- Setting up a state machine to load data into, with no server -------- */
+/* ---- Setting up a state machine without starting a server ---------------- */
 
 struct offline {
     /* This field must come first, because replica_contents_free() casts a
@@ -202,8 +202,9 @@ static bool force_new_cluster(struct offline *offline)
     struct storage_error error;
 
     /* First load the data without changing any file, to prove that the state
-     * machine can read it. The next step cannot be undone: it detaches the
-     * directory from its old cluster. */
+     * machine can read it. Only then call recovery_force_new_cluster(), which
+     * cannot be undone: the server can never return to its old cluster with
+     * this data. */
     if (!examine(offline)) {
         return false;
     }

@@ -3,19 +3,22 @@
  * seed_snapshot.c - writes the first snapshot of a cluster that is recovered
  * from an old cluster's data.
  *
- * Clients remember log indexes, for example for compare-and-set. They may have
- * seen entries that the recovered data lacks. The new cluster must not reuse
- * the indexes of those entries, so its log starts at a much higher index. */
+ * The new log starts at a very high index, so that no old index is reused.
+ * Suppose that a client saw entry 100, but the recovered data ends at 90. If a
+ * different write became entry 100, the client's compare-and-set on that index
+ * could wrongly succeed. */
 #include "net/replica/recovery/seed_snapshot.h"
 
 #include <stdio.h>
 
 #include "net/clock.h"
 
-/* The new cluster's first log index is the current time in microseconds. No
- * earlier cluster can have reached this index, because no log grows by an entry
- * per microsecond. JSON clients store numbers as doubles, which hold such an
- * index exactly until the year 2255. */
+/* Clients may remember the old cluster's log indexes, so the new cluster must
+ * start above all of them. The current time in microseconds is high enough,
+ * because no log grows by an entry per microsecond.
+ *
+ * The index is also small enough for JSON clients: a double holds it exactly
+ * until the year 2255. */
 int seed_snapshot_choose_index(raft_index last, raft_index *index,
                                struct storage_error *error)
 {
@@ -54,8 +57,9 @@ static bool save_state(const struct recovery_machine *machine, raft_index index,
     const struct server_machine *m = &machine->machine;
     void *held = m->hold(m->self);
 
-    /* Fill in a default error, for a failure of the state machine's hold() or
-     * save(). If writing the file fails, a more specific error replaces it. */
+    /* The state machine's callbacks give no reason when they fail, so set an
+     * error for them in advance. A failed file write overwrites it with a more
+     * specific one. */
     *writing->error = (struct storage_error){
         .problem = STORAGE_ENOMEM,
         .text = "out of memory, or the state machine's save() failed"};

@@ -61,9 +61,10 @@ static int read_loaded(const struct survivor *survivor)
     return fail(survivor, EXIT_CORRUPT, reason);
 }
 
-/* Writes the new cluster's id to the data directory, and loads the log and
- * snapshot. Also marks the directory as unfinished, so that no server starts on
- * it while it is being rewritten. */
+/* Begins turning a surviving server's data into a new cluster. Stores
+ * `cluster_id` in the data directory, and loads the log and snapshot. Also
+ * marks the directory as unfinished, so that no server starts on half-converted
+ * data. */
 static int begin_and_load(struct survivor *survivor, uint64_t cluster_id)
 {
     struct storage *s = survivor->storage;
@@ -83,9 +84,9 @@ static int load(struct survivor *survivor)
     if (storage_load(survivor->storage, &survivor->start, error) == 0) {
         return read_loaded(survivor);
     }
-    /* storage_load() refuses a directory if an earlier attempt to rewrite it as
-     * a new cluster was interrupted. It reports this as STORAGE_EIO with no
-     * errno. Resume that attempt, with the same cluster id. */
+    /* STORAGE_EIO without an errno means that an earlier recovery of this
+     * directory was interrupted. Resume that recovery, with the cluster id that
+     * it chose. */
     if (error->problem == STORAGE_EIO && error->errno_value == 0) {
         survivor->state->is_unfinished = true;
         return begin_and_load(survivor, survivor->state->identity.cluster_id);
@@ -93,7 +94,8 @@ static int load(struct survivor *survivor)
     return server_storage_exit_code(error);
 }
 
-/* Replaces the machine's state with the snapshot plus all later log entries. */
+/* Rebuilds the state machine: loads the snapshot, and applies all later log
+ * entries. */
 static int replay(const struct survivor *survivor,
                   const struct recovery_machine *machine)
 {
@@ -122,8 +124,8 @@ static int replay(const struct survivor *survivor,
                         "version: use the program that wrote it");
         }
         while (!m->apply(m->self, i, entry, &out, &applied, &reply)) {
-            /* apply() returns false until it has finished the entry, which
-             * takes several calls for a large one. */
+            /* This loop body is empty on purpose. A large entry takes several
+             * calls to apply(), which returns true after the last one. */
         }
     }
     return 0;
@@ -219,9 +221,9 @@ static int create_cluster(struct survivor *survivor,
                           const char *address)
 {
     const struct recovered_state *state = survivor->state;
-    /* Choose the new cluster's id. It is derived from the old cluster's id, so
-     * that clusters recovered from the same data can recognize each other. If
-     * an earlier attempt was interrupted, keep the id that it chose. */
+    /* Derive the new cluster's id from the old one. If an operator recovers two
+     * servers of the same cluster, their related ids reveal the duplicate. When
+     * resuming an interrupted recovery, keep the id that it chose. */
     const uint64_t cluster_id = state->is_unfinished
                                     ? state->identity.cluster_id
                                     : clone_id_new(state->identity.cluster_id);

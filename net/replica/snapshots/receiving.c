@@ -11,8 +11,8 @@ enum { MAX_QUEUED_BYTES = 16 << 20 };
 /* ---- Receiving a chunk --------------------------------------------------- */
 
 /* Returns true if there is room to queue another snapshot chunk for the disk.
- * The Raft core acknowledges each chunk before it is written, so a slow disk
- * does not slow the leader down. Without a limit, the whole snapshot could pile
+ * Chunks are acknowledged before they are written, so the leader can send
+ * faster than our disk writes. Without a limit, the whole snapshot could pile
  * up in memory. */
 static bool can_queue_chunk(const struct server *server)
 {
@@ -20,16 +20,13 @@ static bool can_queue_chunk(const struct server *server)
            MAX_QUEUED_BYTES;
 }
 
-/* Makes the leader stop sending a snapshot that this server has already failed
- * to store.
+/* Returns a fake chunk, built in *rest, that claims to hold the whole remainder
+ * of the snapshot.
  *
- * The trick is to pretend that the transfer is complete. This function copies
- * `message` to *rest, and raises the copy's length to reach the end of the
- * file. Given that copy, the Raft core tells the leader that every byte has
- * arrived.
- *
- * The snapshot is not installed. Later, snapshots_retry_poll() makes the leader
- * start again. */
+ * Used after we have failed to store a snapshot, when receiving more of it
+ * would be wasted work. The Raft core acknowledges the fake chunk, so the
+ * leader stops sending. Nothing is installed, and snapshots_retry_poll() later
+ * makes the leader start again. */
 static const struct raft_message *
 claim_remaining_bytes(const struct raft_message *message,
                       struct raft_message *rest)
@@ -74,9 +71,9 @@ void snapshots_store(void *self, const struct raft_install_snapshot *chunk)
         /* Discard the chunk, because storing this snapshot has failed and the
          * retry is not due yet.
          *
-         * Reading the chunk's data here could overrun its buffer. To make the
-         * leader stop sending, claim_remaining_bytes() may have set byte_count
-         * to more than the chunk holds. */
+         * Do not read the chunk's data here. It may be a fake chunk from
+         * claim_remaining_bytes(), whose byte_count is larger than its
+         * buffer. */
         return;
     }
     if (chunk->offset == 0) {
@@ -117,8 +114,9 @@ void snapshots_on_store_failed(struct server *server,
 }
 
 /* Returns true if the leader has changed since this server last received a
- * snapshot chunk. The caller then retries a failed snapshot transfer at once,
- * because the failure may have been due to the old leader's file. */
+ * snapshot chunk. After a failed transfer, we then ask for a snapshot again at
+ * once. The old leader's snapshot may have been corrupt, and the new leader has
+ * its own. */
 static bool leader_has_changed(const struct server *server)
 {
     struct raft_status status;
@@ -147,9 +145,9 @@ void snapshots_on_stored(struct server *server,
 {
     struct snapshots *s = &server->snapshots;
 
-    /* This snapshot was stored successfully, so reset the retry backoff.
-     * However, keep a retry that is still pending. It belongs to a later
-     * transfer, which failed while this snapshot was being written. */
+    /* This snapshot was stored successfully, so reset the retry backoff. The
+     * exception is when a retry is scheduled: a later transfer has then failed,
+     * and still needs it. */
     if (!s->retry.waits) {
         s->retry = (struct snapshot_retry){0};
     }

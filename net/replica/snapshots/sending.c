@@ -2,10 +2,9 @@
  *
  * sending.c - sends the newest snapshot to followers, chunk by chunk.
  *
- * A follower may receive the whole snapshot, fail to install it, and ask for it
- * again. The cause may be on the follower, such as a full disk. But the
- * leader's file may also be corrupt. The leader therefore verifies its file,
- * and replaces it if necessary. */
+ * If a follower receives the whole snapshot and then needs it again, the
+ * leader's file may be corrupt. When that happens, the leader verifies the
+ * file, and replaces it if necessary. */
 #include "net/replica/server.h"
 
 /* Returns the record that tracks sending a snapshot to the follower `to`,
@@ -70,9 +69,9 @@ static void on_transfer_restarted(struct server *server,
     verify_file(server);
 }
 
-/* Records that we are starting to send a snapshot to a follower. If the
- * follower has already received this whole snapshot once, it probably failed to
- * install it. on_transfer_restarted() handles that case. */
+/* Records that we are starting to send a snapshot to a follower. Also detects a
+ * repeat of a transfer that had already finished. A repeat usually means that
+ * the follower failed to install the snapshot. */
 static void on_transfer_started(struct server *server, raft_server_id to,
                                 const struct raft_install_snapshot *chunk)
 {

@@ -162,7 +162,7 @@ static struct snapshot_result take(struct snapshot_worker *work,
     return result;
 }
 
-/* ---- Storing a snapshot from the leader ---------------------------------- */
+/* ---- Storing the leader's snapshot, and reading it back as a check ------- */
 
 static void *read_received(const struct snapshot_worker *work,
                            struct storage_error *error)

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: MIT
  *
- * snapshot_retry.h - decides when to request a snapshot again after failing to
- * install it.
+ * snapshot_retry.h - decides how long a follower waits after it fails to
+ * install a snapshot. After the wait, it reports the failure, and the leader
+ * sends the snapshot again.
  *
  * The cause often persists, such as a full disk or a corrupt file on the
- * leader, and every attempt transfers the whole snapshot. Retries therefore use
- * exponential backoff.
- */
+ * leader. Every attempt transfers the whole snapshot, so the wait grows
+ * exponentially. */
 #ifndef NET_REPLICA_SNAPSHOTS_SNAPSHOT_RETRY_H
 #define NET_REPLICA_SNAPSHOTS_SNAPSHOT_RETRY_H
 

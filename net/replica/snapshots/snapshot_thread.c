@@ -16,7 +16,8 @@
 enum { MAX_RESULTS = 8 };
 
 struct snapshot_thread {
-    /* The state that the snapshot thread uses while it runs jobs. */
+    /* Everything that the snapshot thread needs to run its jobs, such as the
+     * state machine's callbacks and the file being received. */
     struct snapshot_worker work;
     void (*wake)(void *self);
     void *self;

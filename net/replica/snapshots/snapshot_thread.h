@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: MIT
  *
  * snapshot_thread.h - a background thread that writes, syncs, verifies and
- * loads snapshot files, so that neither the event loop nor the log writer waits
- * for them.
+ * loads snapshot files. This slow work then delays neither the event loop nor
+ * writes to the Raft log.
  *
  * The event loop queues jobs, which run in order, and later collects their
- * results. Only the event loop thread calls the snapshot_thread_*() functions.
- */
+ * results. Only the event loop thread calls the snapshot_thread_*()
+ * functions. */
 #ifndef NET_REPLICA_SNAPSHOTS_SNAPSHOT_THREAD_H
 #define NET_REPLICA_SNAPSHOTS_SNAPSHOT_THREAD_H
 
@@ -57,10 +57,11 @@ void snapshot_thread_stop(struct snapshot_thread *thread);
 /* The functions that queue a job return false, and queue nothing, if out of
  * memory. */
 
-/* Queues a job that writes a snapshot of this server's state. `held` is the
- * copy of the state to save, and the job frees it. `of` is the snapshot's
- * metadata. Pass true for `rewrite` to write the newest snapshot again because
- * its file is corrupt. */
+/* Queues a job that writes a snapshot of this server's state.
+ * - `of` is the snapshot's metadata, such as its last index and term.
+ * - `rewrite` is true if the snapshot replaces a corrupt file with the same
+ *   index.
+ * - `held` is the copy of the state to save. The job frees it. */
 bool snapshot_thread_take(struct snapshot_thread *thread,
                           const struct raft_snapshot *of, bool rewrite,
                           void *held);

@@ -23,7 +23,8 @@ enum {
 /* An operator's request for a snapshot. */
 struct snapshot_request {
     struct request *request;
-    /* The snapshot must include the entries up to this index. */
+    /* The last applied index when the operator asked for a snapshot. The
+     * request succeeds once a snapshot includes this index. */
     raft_index wanted;
 };
 
@@ -34,19 +35,22 @@ struct snapshots_peer {
     struct snapshot_id of;
     /* True once the follower has acknowledged every byte of the snapshot. */
     bool has_all;
-    /* Limits how often we warn that this follower needs the same snapshot
-     * again. */
+    /* A follower that fails to install a snapshot needs it sent again, and we
+     * log a warning. This backoff limits how often that warning repeats. */
     struct snapshot_retry again;
 };
 
 struct snapshots {
     struct snapshot_thread *thread;
     bool writing; /* true while this server's own snapshot is being written */
-    uint64_t retry_ns;   /* earliest time for the next automatic snapshot */
+    /* No automatic snapshot starts before this time. Set after a snapshot
+     * fails, and while the disk quota is exceeded. */
+    uint64_t retry_ns;
     uint64_t file_bytes; /* size of the newest snapshot file */
-    /* The total bytes that had been written to the log when the newest snapshot
-     * began. The next field is the same for the snapshot in progress. They are
-     * used to measure how much the log has grown since a snapshot. */
+    /* These two fields measure how much the log has grown since a snapshot.
+     * Each is the total number of bytes written to the log when a snapshot
+     * began. The first is for the newest finished snapshot, and the second for
+     * the one in progress. */
     uint64_t wal_bytes_at_newest;
     uint64_t wal_bytes_at_pending;
     /* The snapshot file being sent to followers; NULL if none. */
@@ -62,16 +66,16 @@ struct snapshots {
     struct snapshot_retry retry;
     struct snapshots_peer peers[RAFT_MAX_SLOTS];
     bool checking; /* true while the newest snapshot file is being verified */
-    /* If reading the snapshot file keeps failing, this backoff limits how often
-     * the whole file is checked for corruption. */
+    /* A failed read of the snapshot file triggers a check of the whole file for
+     * corruption. This backoff limits how often that check runs. */
     struct snapshot_retry recheck;
-    /* The earliest time for another attempt to rewrite a corrupt snapshot file
-     * with the same contents. This limit does not delay a snapshot that
-     * includes newer entries. */
+    /* The earliest time to try again after failing to replace a corrupt
+     * snapshot file. Ignored once newer entries have been applied, because we
+     * then take a newer snapshot instead. */
     uint64_t rewrite_ns;
     /* The lastIncludedIndex of a snapshot whose file was found to be corrupt; 0
-     * if none. Taking a newer snapshot does not clear this field. The current
-     * snapshot is therefore corrupt only if its index equals this one. */
+     * if none. It may refer to an old snapshot, so compare it with the newest
+     * snapshot's index before acting on it. */
     raft_index corrupt_index;
     struct snapshot_request requests[SNAPSHOTS_MAX_REQUESTS];
     size_t request_count;
@@ -104,14 +108,14 @@ void snapshots_complete_requests(struct server *server,
                                  const char *reason);
 
 /* Starts a snapshot if one is due or an operator has requested one. Also
- * completes the operators' requests that the newest snapshot already covers. */
+ * answers waiting operators once a recent enough snapshot exists. */
 void snapshots_taking_poll(struct server *server);
 /* Tells Raft that the snapshot this server took is safely on disk, so that it
  * can discard the log entries that the snapshot covers. */
 void snapshots_on_taken(struct server *server,
                         const struct raft_snapshot *snapshot);
-/* Logs a failure to write a snapshot, fails the waiting requests, and schedules
- * a retry. */
+/* Logs a failure to write a snapshot, and schedules a retry. Operators who are
+ * waiting for a snapshot get an error. */
 void snapshots_on_take_failed(struct server *server, const char *error);
 /* Returns the running total of bytes written to the write-ahead log. */
 uint64_t snapshots_wal_bytes_written(const struct server *server);
@@ -119,16 +123,14 @@ uint64_t snapshots_wal_bytes_written(const struct server *server);
 /* ---- receiving.c -------------------------------------------------------- */
 
 /* Filters an incoming InstallSnapshot message, and returns the message to pass
- * to the Raft core. There are three cases.
+ * to the Raft core. Normally that is `message` itself.
  *
- * Normally, returns `message` unchanged.
- *
- * If too much data is queued for the disk, returns NULL. The caller drops the
+ * Returns NULL if too much data is queued for the disk. The caller drops the
  * chunk, and the leader resends it.
  *
- * If storing this snapshot has already failed, fills in *rest as a fake final
- * chunk and returns `rest`. The core acknowledges that chunk, so the leader
- * stops sending. */
+ * If we have already failed to store this snapshot, its remaining chunks are
+ * useless. To stop the leader from sending them, this function returns a fake
+ * final chunk, built in *rest. The transfer is retried later. */
 const struct raft_message *
 snapshots_filter_chunk(const struct server *server,
                        const struct raft_message *message,
@@ -136,8 +138,9 @@ snapshots_filter_chunk(const struct server *server,
 /* The callback through which Raft stores a snapshot chunk from the leader
  * (raft/node/snapshots.h). `self` is the struct server. */
 void snapshots_store(void *self, const struct raft_install_snapshot *chunk);
-/* The callback through which Raft replaces the state machine's state with the
- * leader's snapshot (raft/node/machine.h). `self` is the struct server. */
+/* Replaces the state machine's state with the snapshot received from the
+ * leader. `self` is the struct server. Raft calls this through the interface in
+ * raft/node/machine.h. */
 void snapshots_install(void *self, const struct raft_snapshot *snapshot);
 /* Tells Raft that the leader's snapshot is safely on disk, so that it can be
  * installed. Takes ownership of result->loaded. */
@@ -146,9 +149,9 @@ void snapshots_on_stored(struct server *server,
 /* Logs a failure to store the leader's snapshot, and schedules a retry. */
 void snapshots_on_store_failed(struct server *server,
                                const struct snapshot_id *id, const char *error);
-/* Retries a failed snapshot transfer once its backoff has expired. It reports
- * the failure to the Raft core, which makes the leader resend the snapshot.
- * Called once per event loop iteration. */
+/* Makes the leader resend a snapshot that we failed to store, once the backoff
+ * has expired. The Raft core is not told of the failure until then. Called once
+ * per event loop iteration. */
 void snapshots_retry_poll(struct server *server);
 
 /* ---- sending.c ---------------------------------------------------------- */

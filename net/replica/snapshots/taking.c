@@ -11,9 +11,13 @@ enum {
      * The delay is long, because the cause of the failure is unlikely to go
      * away soon. */
     REWRITE_S = 60,
-    /* A new snapshot is postponed while the last one is being sent to a
-     * follower, but not forever. The wait ends once the log has grown by this
-     * factor times (snapshot_log_bytes + the last snapshot's size). */
+    /* Limits how long a new snapshot is postponed while the last one is being
+     * sent to a follower. We stop waiting once the bytes added to the log
+     * exceed:
+     *
+     *     SEND_GROWTH_FACTOR * (snapshot_log_bytes + last snapshot's size)
+     *
+     * snapshot_log_bytes is the setting for how often to take snapshots. */
     SEND_GROWTH_FACTOR = 4
 };
 
@@ -52,9 +56,9 @@ static void start_snapshot(struct server *server)
     if (rewrite && !is_corrupt(server)) {
         return;
     }
-    /* Pause between snapshots while the disk quota is exceeded. In that state
-     * the server keeps asking for a snapshot, in the hope of freeing space.
-     * Without the pause, it would take snapshots nonstop. */
+    /* While the disk quota is exceeded, a snapshot can be due all the time,
+     * because it would let us delete old log entries. Pause between snapshots,
+     * or we would take them nonstop. */
     if (server->disk_space.is_over_quota) {
         s->retry_ns = net_clock_ns() + RETRY_S * NS_PER_S;
     }
@@ -89,9 +93,9 @@ void snapshots_submit(struct server *server, struct request *request)
         return;
     }
     if (request_params_of(request)->is_backup || clones_is_restored(server)) {
-        /* This snapshot may be used as a backup. If this server later left its
-         * cluster to join another, it would delete the snapshot. Prevent that
-         * by recording on disk that the server stays in its cluster. */
+        /* This snapshot may be used as a backup, so it must not disappear. A
+         * server that is alone in a new cluster may still delete its data to
+         * join another cluster. Forbid that from now on. */
         server_finalize_cluster_id(server);
     }
     raft_node_status(server->node, &status);
@@ -112,9 +116,9 @@ void snapshots_complete_requests(struct server *server,
     s->request_count = 0;
 }
 
-/* Completes each operator's request for a snapshot, if the newest snapshot
- * includes everything that was applied when the request arrived. If any
- * requests remain, starts a new snapshot unless one is already in progress. */
+/* Handles operators' requests for a snapshot. A request succeeds once a
+ * snapshot includes all the entries applied before the request arrived. If any
+ * request is still waiting, starts a snapshot unless one is in progress. */
 static void poll_requests(struct server *server)
 {
     struct snapshots *s = &server->snapshots;
@@ -152,16 +156,14 @@ static bool is_wanted(const struct server *server)
            server->hooks.wants_snapshot(server->hooks.self);
 }
 
-/* Returns true if it is time to take a snapshot.
+/* Returns true if it is time to take a snapshot. There are three reasons:
+ * - The log has grown by max(snapshot_log_bytes, the last snapshot's size). A
+ *   large state is thus saved less often.
+ * - Disk space is low, or the application asks for a snapshot.
+ * - The last snapshot's file is corrupt.
  *
- * A corrupt snapshot file is replaced as soon as possible. Otherwise a snapshot
- * is due once the log has grown by snapshot_log_bytes and by the last
- * snapshot's size. The second limit keeps a large state from being rewritten
- * too often. Low disk space or the wants_snapshot hook can make a snapshot due
- * earlier.
- *
- * While the last snapshot is being sent to a follower, a new one normally
- * waits, because it would restart that transfer. */
+ * The first two normally wait while a snapshot is being sent to a follower,
+ * because a new snapshot would restart that transfer. */
 static bool is_due(struct server *server)
 {
     const struct snapshots *s = &server->snapshots;

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: MIT
  *
- * publish.c - refreshes and publishes the server's status after each event loop
- * iteration.
- */
+ * publish.c - updates the server's status after each event loop iteration, and
+ * makes it available to other threads. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -11,13 +10,12 @@
 
 #include "net/replica/server.h"
 
-/* Takes the leaderCommit of an AppendEntries message as the index that this
- * server must apply before it reports itself ready. If leaderCommit is still 0,
- * a later message sets the index.
+/* Records how far a starting server must catch up before it is ready for
+ * clients. The target is the leaderCommit in the leader's AppendEntries. If
+ * that is still 0, a later message sets the target.
  *
- * This server's own commitIndex could be too low for that purpose, because it
- * never exceeds the last entry in the local log (Figure 2, AppendEntries step
- * 5; rule Fig2:AE.5). */
+ * Our own commitIndex would be too low a target, because it never exceeds the
+ * end of our log (Figure 2, AppendEntries step 5; rule Fig2:AE.5). */
 void status_on_append_entries(struct server *server,
                               const struct raft_message *message)
 {

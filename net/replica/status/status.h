@@ -12,8 +12,9 @@
 
 struct server;
 
-/* The state as it was last logged or copied to server.status, kept in order to
- * detect changes. */
+/* The role, term, leader and other values that this server last reported, in a
+ * message to the operator or in server.status. They are kept in order to detect
+ * changes. */
 struct last_reported {
     enum raft_role role;
     raft_term term;
@@ -24,8 +25,8 @@ struct last_reported {
     const char *step_down_reason;
     /* The sender of the message that made this server step down. */
     raft_server_id step_down_sender;
-    /* True if the members, their names or their addresses must be refreshed in
-     * server.status. */
+    /* True if the member list in server.status may be out of date, for example
+     * because a peer connected or the configuration changed. */
     bool names_changed;
     raft_server_id published_leader;
     bool ready_once;
@@ -39,23 +40,23 @@ struct last_reported {
 
 /* ---- publish.c ----------------------------------------------------------- */
 
-/* Called after the node has processed an AppendEntries. The first one from a
- * leader determines the index that this server must apply before it is
- * ready. */
+/* Call this after Raft has processed an AppendEntries. A starting server must
+ * catch up before it is ready for clients. This function records the target:
+ * the first nonzero leaderCommit that the server receives. */
 void status_on_append_entries(struct server *server,
                               const struct raft_message *message);
 /* Returns the time at which the leader's read lease expires, or 0 if there is
- * no lease. Until that time, other threads may serve reads without going
- * through the event loop.
+ * no lease. Until that time, other threads may read the state machine directly.
  *
- * Also returns 0 if `may_switch_cluster` is true. The server is then alone in a
- * new cluster, and may still discard the state that those threads would read,
- * in order to join another cluster. */
+ * Pass true for `may_switch_cluster` if this server might still discard its
+ * state to join another cluster. Direct reads are unsafe then, so the result is
+ * 0. */
 uint64_t status_lease_until_ns(const struct server *server,
                                bool may_switch_cluster);
 /* Brings server.status up to date. */
 void status_refresh(struct server *server);
-/* Brings server.status up to date and calls the on_status hook. */
+/* Brings server.status up to date. Then notifies the application through its
+ * on_status callback (hooks.h). */
 void status_publish(struct server *server);
 
 /* ---- log_events.c -------------------------------------------------------- */
@@ -63,9 +64,9 @@ void status_publish(struct server *server);
 /* Logs changes of role, leader, configuration and disk health since the last
  * call. */
 void log_events_changes(struct server *server);
-/* Returns the callback that inspects the result of each raft_step(). It counts
- * the Raft rules that were applied, records why the server steps down, and logs
- * Raft messages at level debug. */
+/* Returns a callback that watches each raft_step() for diagnostics. It counts
+ * how often each rule in raft/rules.h is used, and records why the server steps
+ * down. At debug level, it also logs every Raft message. */
 struct raft_observer log_events_observer(struct server *server);
 /* Logs the state of every part of the server. raftd calls it on SIGUSR1. */
 void log_events_dump(struct server *server);
