@@ -1,14 +1,10 @@
 /* SPDX-License-Identifier: MIT
  *
- * trial_plugin.c - runs a user's state machine in every simulated server, and
- * checks that it is deterministic.
+ * trial_plugin.c - checks that an application's state machine is deterministic,
+ * by running it in every simulated server.
  *
- * The simulator's clients send key-value writes, which the user's state machine
- * would not understand. So each write is replaced with one that the user's code
- * generates.
- *
- * The servers' results are compared with those of reference copies of the state
- * machine, which run outside the cluster. */
+ * The application's author ("the user") supplies the state machine and a
+ * function that generates writes for it (see trial.h). */
 #include "cmd/raftsim/trial_plugin.h"
 
 #include <stdlib.h>
@@ -36,9 +32,9 @@ enum { OUTPUT_APPLY, OUTPUT_READ, OUTPUT_WRONG, OUTPUT_COUNT };
 
 struct output {
     uint64_t hash;
-    /* The start of the text that the user's code returned, for error messages.
-     * Special characters are escaped, so that the text can go into a scenario
-     * file. */
+    /* The first few characters of a callback's output, for error messages.
+     * Special characters are escaped, so that a scenario file can quote
+     * them. */
     char text[72];
 };
 
@@ -70,13 +66,13 @@ struct plugin_state {
         uint8_t
             command_buffer[MACHINE_COMMAND_HEADER_BYTES + TRIAL_WRITE_BYTES];
     } copies[COPY_COUNT];
-    /* The test data for log index i is in steps[i - 1]. */
+    /* Each log entry's write and expected results. Entry i is steps[i - 1]. */
     struct step *steps;
     size_t step_count, step_capacity;
     uint64_t time_us;
-    /* The state that was captured for a snapshot but is not saved yet, or NULL.
-     * Saving is delayed as long as possible, to check that later writes do not
-     * alter the snapshot. */
+    /* A snapshot that has been taken but not yet serialized, or NULL. It is
+     * serialized as late as possible, to reveal whether later writes corrupt
+     * it. */
     void *held;
     raft_index held_index;
     /* A copy of the user's state struct, used to check that a read-only
@@ -87,8 +83,8 @@ struct plugin_state {
 };
 
 static const struct trial *current_trial;
-/* The first value that rand() returns after srand(1). It is used to detect a
- * state machine that calls rand(). */
+/* The number that rand() returns first after srand(1). If we get another
+ * number, the state machine must have called rand() before us. */
 static int first_rand;
 
 static uint64_t hash_of(uint64_t seed, const void *bytes, size_t count)
@@ -197,8 +193,8 @@ static const void *begin_read_only_call(struct plugin_state *plugin_state,
     struct machine_adapter *state = &copy_at(plugin_state, copy_index)->state;
     const void *user_state = machine_adapter_read(state);
 
-    /* machine_adapter_read() has locked the state. The simulator has only one
-     * thread, so user_state is safe to use without the lock. */
+    /* Release the read lock at once. We can still use user_state afterwards,
+     * because the simulator has only one thread. */
     machine_adapter_read_end(state);
     memcpy(plugin_state->before, user_state,
            check_unchanged ? current_trial->machine->state_bytes : 0);
@@ -332,8 +328,8 @@ static void apply(struct plugin_state *plugin_state, size_t copy_index,
     struct server_reply reply = {0};
 
     memcpy(command_buffer, command->at, command->count);
-    /* Detect whether apply() calls rand(). After this reset, the next rand()
-     * returns first_rand, unless apply() has already consumed that value. */
+    /* Restart the random sequence. If the user's apply() calls rand(), the
+     * sequence advances, and the check below notices. */
     srand(1); /* NOLINT */
     plugin_state->running_callback = "apply()";
     (void)machine->apply(machine->self, index, &entry, &out, &applied, &reply);
@@ -355,9 +351,9 @@ static void apply(struct plugin_state *plugin_state, size_t copy_index,
                    output_of(reply.bytes, reply.byte_count));
 }
 
-/* Creates the test data for the next log index. For a client write, passes
- * `random` to the user's write generator, and stamps the result with `time_us`.
- * If `random` is 0, the entry contains no write, as for a no-op. */
+/* Generates the write for the next log index, with the timestamp `time_us`, and
+ * appends it to plugin_state->steps. `random` is the seed for the write. Pass 0
+ * for an entry without a write, such as a no-op. */
 static void add_step_at(struct plugin_state *plugin_state, uint64_t random,
                         uint64_t time_us)
 {
@@ -413,6 +409,8 @@ static void on_applied(struct cluster_server *server, raft_index index,
     const bool is_new = index > plugin_state->step_count;
     const bool is_write = raft_is_command(entry->type);
 
+    /* The simulator's clients send key-value writes, which the user's state
+     * machine would not understand. Generate a substitute for each one. */
     while (index > plugin_state->step_count) {
         add_step(plugin_state,
                  is_write ? hash_of(server->cluster->settings.seed << 20,
@@ -492,10 +490,9 @@ static void on_saved(struct cluster_server *server, raft_index index)
 
     plugin_state->held = copy->machine.hold(copy->machine.self);
     plugin_state->held_index = index;
-    /* Check that taking the snapshot has not modified the state. Skip the check
-     * if the user supplies hold(), which may legitimately change it. For
-     * example, hold() may increment a reference count to share data with the
-     * snapshot. */
+    /* Check that taking the snapshot left the state unchanged. A user who
+     * supplies a custom snapshot callback, hold(), is exempt: that callback may
+     * need to update reference counts in the state. */
     end_read_only_call(plugin_state, user_state,
                        current_trial->machine->hold == NULL);
     if (plugin_state->held == NULL) {
@@ -597,10 +594,9 @@ struct machine_plugin *trial_plugin_init(const struct trial *trial)
 
 enum { MINUTE = 60, HOUR = 60 * MINUTE, DAY = 24 * HOUR };
 
-/* Steps through the timeouts that a state machine is likely to use, from
- * longest to shortest. Given one in seconds, returns the next. The step is a
- * day down to 2 days, an hour down to 2 hours, a minute down to 2 minutes, and
- * then a second. */
+/* Given an age in seconds, returns the next smaller age to test. The ages count
+ * down in whole days, then hours, minutes and seconds, because typical timeouts
+ * are such round numbers. */
 static int next_age(int age)
 {
     if (age > 2 * DAY) {
@@ -612,16 +608,15 @@ static int next_age(int age)
     return age > 2 * MINUTE ? age - MINUTE : age - 1;
 }
 
-/* Calls the user's read() 100 times, and mixes the results into `hash`.
- *
- * Only apply() must be independent of the time zone; read() may print local
- * times. Switch to UTC first, so that such output cannot fail the test. */
+/* Calls the user's read() 100 times, and mixes the results into `hash`. */
 static uint64_t hash_reads(struct plugin_state *plugin_state, uint64_t hash)
 {
     const void *user_state =
         begin_read_only_call(plugin_state, COPY_FIRST, "read()", false);
     char answer[REPLICA_ANSWER_BYTES + GUARD_BYTES];
 
+    /* read() is allowed to print local times. Switch to UTC, so that the hash
+     * is the same in every time zone. */
     (void)setenv("TZ", "UTC0", 1);
     tzset();
     for (uint64_t i = 0; i < 100 && current_trial->read != NULL; i++) {
@@ -640,6 +635,9 @@ struct trial_hashes trial_plugin_run_standalone(time_t last_write)
         plugin_state_of(&(struct cluster){.checker = checker_create()});
     uint64_t hash = 0;
 
+    /* Give the writes many different ages. Suppose that the state machine uses
+     * the real clock to expire data after 5 minutes. A 5-minute-old write is
+     * then alive just before `last_write`, but expired just after. */
     for (int age = 366 * DAY; age >= 0; age = next_age(age)) {
         const int64_t second = last_write > age ? last_write - age : 0;
 

@@ -1,9 +1,7 @@
-// captions.js - describes scenario commands (scenario/verbs.h) and messages in plain English.
-//
-// The simulator narrates what the servers do. If an event makes no server do anything noteworthy,
-// the page shows a caption that describes the command instead.
+// captions.js - describes scenario commands (scenario/verbs.h) and messages in plain English. The
+// page shows these captions when the simulator has nothing more interesting to report.
 
-// The English name of each kind of message, keyed by its name in scenarios.
+// This table translates the message names used in scenarios into English.
 const MESSAGE_NAMES = {
   'request-vote': 'RequestVote request', vote: 'RequestVote reply',
   'pre-vote': 'PreVote request', 'pre-vote-reply': 'PreVote reply',
@@ -127,11 +125,11 @@ const CAPTIONS = {
 };
 
 // Returns an English caption for one scenario command. `event` is the command's text, such as
-// "crash S1", and `position` is its number. If the scenario contains an invalid command,
-// `senseless` is true and `error` gives the line number.
+// "crash S1", and `position` is its number.
 function captionOf({position, event, senseless, error}) {
   if (position === 0) return 'The servers have not started yet.';
   const line = whole.lines[position];
+  // `senseless` means that some command in the scenario is invalid. Check whether it is this one.
   if (senseless && error.includes(`:${line}:`)) return `Line ${line} of the scenario cannot be played.`;
   const [verb, ...words] = event.split(' ');
   return CAPTIONS[verb](words);

@@ -64,9 +64,9 @@ class Simulator {
   }
 
   // Calls a function of the WebAssembly module, and parses its JSON result into a cluster state.
-  // The result omits old log entries, so pad each log at the front. Entry i is then at log[i - 1].
   read(...question) {
     const seen = JSON.parse(this.ask(...question));
+    // Old log entries are omitted. Put empty slots in their place, so that entry i is log[i - 1].
     seen.servers.forEach((server) => { server.log = Array(server.first - 1).concat(server.log); });
     return seen;
   }
@@ -80,9 +80,8 @@ class Simulator {
     return this.read('look', position, entries);
   }
 
-  // Advances simulated time by one tick, and returns the new cluster state. The scenario must end
-  // with a command like `run 5 delay=2`, which runs the cluster for 5 ticks. Pass the updated
-  // scenario, ending in `run 6 delay=2`, as `text`. A later play(text) then has nothing to redo.
+  // Advances simulated time by one tick, and returns the new cluster state. `text` must be the
+  // current scenario with its final `run` command lengthened by one tick.
   goOn(text) {
     this.text = text;
     return this.read('go_on', 1, LATEST);

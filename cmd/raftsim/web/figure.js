@@ -1,11 +1,7 @@
-// figure.js - the web UI's "Figure 2" tab, which lists the rules of Raft. Each rule
-// links to its source code, to a scenario that demonstrates it, and to the exercise
-// (lab) in which students implement it.
-//
-// The page embeds the C source, and finds a rule's code by searching for its marker,
-// such as `rule(out, AE_3)`. The links therefore stay correct when the code moves.
+// figure.js - the web UI's "Figure 2" tab, which lists the rules of Raft. Each rule links to its
+// source code, to a scenario that demonstrates it, and to a student exercise.
 
-// All Raft rules, keyed by their place in the paper, such as "Fig2:AE.3".
+// This map holds all Raft rules. A key like "Fig2:AE.3" means Figure 2, AppendEntries, step 3.
 const rules = new Map();
 
 const countLines = (text) => text.split('\n').length - 1;
@@ -25,17 +21,17 @@ function functionsOf(file) {
   });
 }
 
-// Returns the C functions that implement a Raft rule or check a safety property. `place` is its
-// place in the paper. For example, "Fig2:AE.3" is step 3 of AppendEntries in Figure 2.
-//
-// Each function's text is returned in the array `parts`. The elements at odd indexes are the lines
-// that name the rule, which the page highlights.
+// Returns the C functions that implement a Raft rule or check a safety property. `place` names the
+// rule or property: "Fig2:AE.3" means Figure 2, AppendEntries, step 3.
 function sitesOf(place, functions) {
   const isProperty = place.startsWith('Fig3');
   const tag = isProperty ? place : place.replace(/.*:/, '').replace('.', '_').toUpperCase();
+  // The C code marks each rule with a call such as `rule(out, AE_3)`. Search for that call.
   const statement = isProperty ? place : `\\brule(?:_if)?\\(\\s*out,\\s*${tag}\\b[^;{:]*[;{:]`;
   const pattern = new RegExp(`(^ {4}.*${statement}.*\\n)`, 'm');
   return functions.filter(({text}) => text.includes(tag)).map(({begins, text, ...site}) => {
+    // Split the function's text, so that `parts` alternates between plain code and lines to
+    // highlight.
     const parts = text.split(pattern);
     return {...site, parts, line: begins + countLines(parts[0])};
   }).filter(({parts}) => parts.length > 1);
@@ -49,12 +45,12 @@ function labOf(sites) {
     sites.some(({path, name}) => new RegExp(`^- ${path}:.* ${name}\\(`, 'm').test(lab))));
 }
 
-// Parses one item of rules.txt, which says where to see a Raft rule in action:
-//   RULE=SCENARIO     the first time that the rule takes effect in that scenario
-//   RULE=SCENARIO/2   the second time
-//   RULE-=SCENARIO    the first time that the rule's "if" condition is false
+// Parses a word from rules.txt, which pairs a Raft rule with a scenario that demonstrates it. For
+// example, RULE=SCENARIO/2 points to the second time that the scenario uses the rule. The default
+// is the first time.
 function readRule(word, says, functions) {
   const [name, story, nth = 1] = word.split(/[=/]/);
+  // A "-" after the rule's name asks for an example in which the rule's condition is false.
   const place = name.replace('-', ''), sites = sitesOf(place, functions);
   const [, text] = says.get(place), tag = place.replace(/.*:/, '').replace('.', '_').toUpperCase();
   const rule = {place, tag, story, nth, isTaken: place === name, says: text, sites, lab: labOf(sites),

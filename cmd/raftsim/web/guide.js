@@ -1,8 +1,7 @@
-// guide.js - the introductory tutorial. It is a list of goals, each of which is reached when the
-// cluster is in a certain state, however the user got it there.
+// guide.js - the introductory tutorial. It is a list of goals, such as electing a leader, that the
+// user may reach in any way.
 
-// Earlier observations that the tutorial needs to detect progress, such as which server was the
-// leader.
+// This object remembers facts about the past, such as which server used to be the leader.
 const seen = {};
 const leaders = () => view.servers.filter(({role}) => role === 'leader');
 

@@ -45,9 +45,8 @@ const tools = {
   s: ['Snapshot', 'Click a server to replace its applied entries with a snapshot.', (id) => `snapshot S${id}`],
   m: ['Members', 'Click a server to remove it from the cluster, or to add it back.', memberLine],
 };
-// The buttons that act on the whole cluster, keyed by their keyboard shortcut. Each has two
-// functions. The first returns the button's label, and the second returns the scenario command to
-// run.
+// The buttons that act on the whole cluster. Each entry maps a keyboard shortcut to [function that
+// returns the label, function that returns the scenario command].
 const actions = {
   p: [() => `Client writes ${nextValue()}`, () => `put S${(leaderHere() || view.servers[0]).id} ${nextValue()}`],
   h: [() => (splitLine() === 'heal' ? 'Heal the network' : 'Split the network'), splitLine],
@@ -71,9 +70,8 @@ function touch(id, key = hand.tool) {
   happen(tools[key][2](id));
 }
 
-// Handles a click on a message, which normally drops the message. If the scenario leaves delivery
-// to the user, a plain click delivers the message instead. `isLost` is true for Shift-click and the
-// Delete key, which always drop.
+// Drops the message that the user clicked. In manual delivery mode, delivers it instead, unless
+// `isLost` is set (by Shift-click or the Delete key).
 const hit = ({words}, isLost) => happen(`${isLost || delayHere() ? 'drop' : 'deliver'} ${words}`);
 
 const buttons = (list) => Object.entries(list).map(([key, [name, line]]) =>

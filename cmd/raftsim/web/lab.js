@@ -1,15 +1,14 @@
-// lab.js - lets the user inject faults, such as crashes and partitions, into a real
-// cluster whose servers run with `raftd --lab`. The page reads a server's state with
-// GET /lab?at=ID, and sets its faults with PUT /lab?at=ID. Both requests go to the
-// server that served the page, which forwards them to server ID.
-
-// SLOW_DISK_MS is the write latency that the "Slow disk" tool injects. WRITE_MS is the pause
-// between writes for "Write continuously". MAX_EVENTS_KEPT limits the list of recent events.
-const SLOW_DISK_MS = 500, WRITE_MS = 400, MAX_EVENTS_KEPT = 500;
-// TICK_MS is the length of one tick of raftd's clock.
+// lab.js - lets the user inject faults, such as crashes and partitions, into a real cluster whose
+// servers run with `raftd --lab`.
 //
-// SLOW_TICKS is the shortest election timeout whose timer is drawn. The page polls too
-// rarely to follow a shorter one.
+// GET /lab?at=3 reads the state of server 3, and PUT sets its faults. The server that hosts this
+// page forwards both requests.
+
+// These constants set the latency of the "Slow disk" tool, the pause between continuous writes, and
+// the length of the event history.
+const SLOW_DISK_MS = 500, WRITE_MS = 400, MAX_EVENTS_KEPT = 500;
+// raftd's clock ticks every TICK_MS. The page shows a server's election countdown only if the
+// timeout is at least SLOW_TICKS, because it polls too rarely for a faster one.
 const TICK_MS = 10, SLOW_TICKS = 100;
 const PAST_MS = 120000;
 
@@ -31,8 +30,7 @@ const lab = {
   // What earlier polls showed, for checking Raft's safety properties (Figure 3).
   seen: {leaders: {}, looks: 0, applied: {}, broken: {}, says: {}},
   // The user's progress in the tutorial. done[title] is truthy once the goal with that title is
-  // reached. Some goals depend on how the user's writes ended, which is recorded in done.written,
-  // done.slow and done.stuck.
+  // reached.
   done: {},
   tool: 'x',
   // The value that the page last wrote to the key x. Each write increments it.
@@ -41,15 +39,15 @@ const lab = {
   said: '', // The sentence that tells the user the outcome of the latest write.
 };
 
-// ---- Polling the servers -----------------------------------------------------
+// ---- Functions that poll the servers ----------------------------------------
 
-// Converts a server's response to GET /lab into the form that ring.js and logs.js draw. A server
-// that did not respond is shown with its last known state. It may have crashed, so log entries that
-// had not reached its disk are left out.
+// This function converts a server's response to GET /lab into the form that the page draws.
 function readServer(member, i, members, seen) {
   const old = lab.servers.find(({key}) => key === member.id) || {log: [], first: 1, events: []};
   const same = {id: i + 1, key: member.id, name: member.name || member.raft, http: member.http || old.http, raft: member.raft};
   const broken = {disk_ms: 0, paused: false, ...seen, cut: (seen?.cut || []).filter((key) => members.some(({id}) => id === key))};
+  // If the server did not respond, show its last known state. It may have crashed, so leave out the
+  // log entries that had not reached its disk.
   if (!seen?.server) {
     return {...old, ...same, ...broken, role: seen?.paused ? 'paused' : 'down', peers: undefined, timer: undefined,
       log: old.log.slice(0, Math.max(0, old.durable - old.first + 1))};
@@ -80,9 +78,9 @@ async function askLab(members) {
 const leadersOf = (servers) => servers.filter(({role}) => role === 'leader').sort((a, b) => b.term - a.term);
 const newestLeader = () => leadersOf(lab.servers)[0];
 
-// ---- Switching to another server when the page's own server dies ------------
+// ---- Functions that move the page to another server -------------------------
 
-// Returns the URL of this web UI on another server. The URL's fragment carries the recent events
+// This function returns the URL of this web UI on another server. The URL carries the recent events
 // and the tutorial progress, so that the new page can continue with them.
 function addressAt(http) {
   const all = {...lab, isOpen: undefined, film: undefined, past: undefined, events: [...lab.events].slice(-MAX_EVENTS_SHOWN),
@@ -94,14 +92,12 @@ function addressAt(http) {
 let [, , brought] = location.hash.split('&');
 if (brought) history.replaceState(null, '', location.hash.split('&').slice(0, 2).join('&'));
 
-// Restores the page's state from its URL. When the server behind this page dies, the browser loads
-// the page from another member, and addressAt() passes the state along.
-//
-// Another website could forge the URL, but it would not know the members' ids. So accept the state
-// only if it names a member's id.
+// Restores the recent events and the tutorial progress from the URL. They are there if the browser
+// was redirected from a server that died.
 function recall(members) {
   try {
     const {events, client, ...all} = JSON.parse(decodeURIComponent(brought));
+    // Guard against links forged by other websites, which do not know the members' ids.
     if (members.some(({id}) => id === all.servers[0].key)) {
       Object.assign(lab, all, {events: new Map(events), client: client && setTimeout(goOnWriting)});
     }
@@ -114,17 +110,14 @@ function recall(members) {
 const happened = (sentence, time = Date.now()) => lab.events.set(`${time} ${sentence}`, [time, sentence]);
 const newestFirst = () => [...lab.events.values()].reverse().sort(([a], [b]) => b - a);
 
-// ---- Viewing past states -----------------------------------------------------
+// ---- Functions that show past states ----------------------------------------
 
-// Reconstructs a moment with two leaders that the page missed between two polls. That happens when
-// the old leader steps down just after the new one is elected. Returns a list with one [time,
-// servers] pair, or an empty list if nothing was missed.
-//
-// Only a leader has the field `peers`, so the code uses that field to test for
-// leadership.
+// Two leaders may coexist so briefly that no poll sees them both. This function reconstructs that
+// moment from the servers' event lists. It returns [[time, servers]], or [] if nothing was missed.
 function missedState() {
   const timeOf = (server, what) => (server?.events.findLast(([, said]) => said.includes(what))?.[0] || 0) / 1000;
   const won = timeOf(newestLeader(), ' leads term '), goneAt = (server) => timeOf(server, ' steps down');
+  // Find an old leader that stepped down after the new one won. Only a leader has `peers`.
   const late = lab.servers.find((server) => won && !server.peers && goneAt(server) > won);
   if (!late || lab.film.some(([time, servers]) => time > won && leadersOf(servers).length > 1)) return [];
   const old = lab.film.map(([, servers]) => servers.find(({key, peers}) => key === late.key && peers)).findLast(Boolean);
@@ -153,9 +146,9 @@ function drawPast() {
 byId('lab-time').addEventListener('input', ({target: {value, max}}) => show(value === max ? undefined : lab.film[value]));
 byId('lab-now').addEventListener('click', () => show());
 
-// ---- Checking Raft's safety properties (Figure 3) on the real cluster -------
+// ---- Checks of Raft's safety properties (Figure 3) --------------------------
 
-// Returns the indexes of a server's log entries, excluding those covered by its snapshot.
+// This function lists the indexes of a server's log entries, except those covered by its snapshot.
 const indexesOf = ({log, first}) => log.flatMap(([, mark], i) => (mark === 's' ? [] : first + i));
 const startOf = (server) => indexesOf(server)[0] ?? lastOf(server) + 1;
 const entryAt = ({log, first}, index) => log[index - first];
@@ -164,13 +157,13 @@ const areSame = (a, b) => a && b && a[0] === b[0] && a[2] === b[2];
 function checkFigure3(servers, before) {
   const {leaders, applied, broken} = lab.seen, leader = newestLeader();
   const check = (name, holds, problem) => { if (!holds) broken[name] ??= problem; };
-  // Check Leader Completeness: the leader must have every entry that was applied in its own term or
-  // earlier. Entries applied in later terms do not count, because this leader may be outdated.
+  // Check Leader Completeness: the leader of term T must have every entry that was applied in term
+  // T or earlier.
   const missing = leader && Object.keys(applied).find((index) => index >= startOf(leader) && applied[index][3] <= leader.term &&
     !areSame(applied[index], entryAt(leader, index)));
   check('complete', !missing || missing !== lab.seen.missing, `${leader?.name} leads term ${leader?.term} but lacks committed entry ${missing}`);
-  // The page fetches each server's log separately, so the leader's may be slightly out of date.
-  // Remember the missing entry, and report it only if the next fetch still lacks it.
+  // The leader may only seem to lack a committed entry, because we fetch the logs at different
+  // times. So report a violation only if the same entry is missing in two polls in a row.
   lab.seen.missing = missing;
   for (const server of servers) {
     const {key, name, role, term} = server, start = startOf(server);
@@ -189,8 +182,8 @@ function checkFigure3(servers, before) {
       check('machine', areSame(applied[index], entryAt(server, index)), `${name} applied a different entry at index ${index} than another server did`);
     }
   }
-  // Servers report only the end of their logs. Forget the applied entries that no server reports
-  // any more, because there is nothing left to compare them with.
+  // Servers report only their newest log entries. Forget older entries, which we can no longer
+  // check.
   const oldest = Math.min(...servers.map(startOf));
   Object.keys(applied).filter((index) => index < oldest).forEach((index) => delete applied[index]);
   // Log Matching: if two logs have an entry with the same index and term, all earlier entries must
@@ -271,6 +264,7 @@ async function write({key, name, disk_ms}) {
   else if (status === 307 || type === 'opaqueredirect') lab.said = `${name} is not the leader, so it redirects the client to the leader.`;
   else if (status === 503) lab.said = `${name} rejected x=${value}, so the write did not take effect.`;
   else lab.said = `${name} did not confirm the write: x=${value} may be committed later, or never.`;
+  // Record how the write ended, because some of the tutorial's goals depend on that.
   if (ok) lab.done.written = {says: `x=${value}`, crashes: 0};
   lab.done.slow ||= ok && disk_ms > 0;
   lab.done.stuck ||= !ok && lab.servers.filter(isStopped).length > lab.servers.length / 2;
@@ -324,8 +318,8 @@ const labActions = [
 const labGoals = [
   ['Get two leaders at once', 'Choose “Isolate” and click the leader. The other servers elect a new leader, while the isolated one still believes that it leads. If the old leader steps down before the new one is elected, press “Heal everything” and try again.',
     'The old and the new leader are in different terms. That is safe, because the old leader cannot reach a majority, and so cannot commit anything. After one election timeout without replies from a majority, it steps down (CheckQuorum).',
-    // This goal is reached once any recorded state has two leaders. Return that state, so that the
-    // "Show that moment" button can display it.
+    // Search the cluster's history for a moment with two leaders. The "Show that moment" button
+    // displays the result.
     () => lab.film.find(([, servers]) => leadersOf(servers).length > 1)],
   ['Lose an uncommitted write', 'Press “Write continuously”, then isolate the leader. Once there is a new leader, press “Heal everything”.',
     'A write that reached only the isolated leader was never committed, and its client never got a confirmation. The new leader can therefore safely overwrite it.',
@@ -353,16 +347,14 @@ function drawLabGoals(done) {
   return list;
 }
 
-// Formats a real server's log entry in the syntax of the scenario command `given`,
-// which sets up a simulated server's log.
-//
-// A long value arrives abbreviated, as in "abc... (900 bytes)". The simulator would find that text
-// too long as well, and abbreviate it again. To prevent that, remove 20 more characters before the
-// dots.
+// Formats a real server's log entry for the scenario command `given`, which sets up a simulated
+// server's log.
 function wordOf([term, mark, command]) {
   // A simulated log can hold only writes of the form KEY=VALUE. Append "=" to any other
   // command, such as "delete x", so that its text still appears in the log.
   const pair = command.includes('=') ? command : `${command}=`;
+  // A long value arrives as "abc... (900 bytes)". Shorten it by 20 more characters, or the
+  // simulator would cut off the size at the end.
   const says = {n: 'no-op', c: 'members'}[mark] || (command && pair.replace(/(?:\\x..|[^\\]){20}(?=\.\.\. \(\d+ bytes\)$)/, '')
     .replace(/[ ,;]/g, (c) => `\\x${c.charCodeAt(0).toString(16)}`));
   return says ? `${term}:${says}` : term;
@@ -427,8 +419,8 @@ function drawMoment([time, servers]) {
 
 function renderLab() {
   const {servers, tool, past} = lab, own = servers.find(({http}) => http?.endsWith(`:${location.port}`));
-  // The panel "What this server is waiting for" gets its data from the server that hosts this page.
-  // If that server is cut off or in an old term, its data is misleading, so hide the panel.
+  // The server that hosts this page may be partitioned or in an old term. Its view of the cluster
+  // is then outdated, so hide its explanation of what it is waiting for.
   const isAlone = own?.cut.length > 0 || own?.term < newestLeader()?.term;
   drawMoment(past || [Infinity, servers]);
   drawPast();

@@ -1,16 +1,10 @@
 // lesson.js - plays the lessons that show what each Raft rule is for.
 //
-// A lesson is a scenario that disables one rule: tests/scenarios/without-RULE.raft. It is shown in
-// steps, each made of several events and one caption. Two commands shape it:
-//   say   ends a step and gives its caption; before the first event, introduces the rule
-//   mark  makes playback pause at the end of the step
-//
-// A lesson can be played with the rule disabled or enabled. Both versions have the same
-// steps, so the user can switch between them at any step.
+// A lesson is a scenario that disables one rule (tests/scenarios/without-RULE.raft). It is shown in
+// steps, each with a caption. At any step, the user can turn the rule back on to compare.
 
-// The categories into which the lessons sort Raft's rules, each as [heading,
-// definition]. The first word of a lesson's text, such as "Safety:", names its
-// category.
+// This table gives a heading and a definition for each category of rule. A lesson names its
+// category in its first word, such as "Safety:".
 const RULE_KINDS = {
   Safety: ['Rules for safety', 'Safety means that nothing bad ever happens: no committed write is lost, and no client gets a wrong answer.'],
   Liveness: ['Rules for liveness', 'Liveness means that something good eventually happens: a leader is elected, and writes are committed and applied.'],
@@ -34,28 +28,27 @@ function addLessonVariants() {
   lessonTexts().forEach((text) => scenarios.set(lessonName(tagOfLesson(text), 'with'), otherVariant(text)));
 }
 
-// Parses the scenario on display as a lesson, which shows step by step why one Raft rule is needed.
-// Returns undefined if the scenario is not a lesson.
-//
-// Each element of the result's `steps` has these fields:
-//   text    the step's caption
-//   at      the number of the step's last event
-//   pauses  true if playback pauses after the step
+// Parses the scenario on display as a lesson: a series of captioned steps that shows why a Raft
+// rule is needed. Returns undefined if the scenario is not a lesson.
 function readLesson() {
   const [, , variant, tag] = TRIAL.exec(played) || [];
   if (!tag || scenarios.get(lessonName(tag, variant)) !== played) return undefined;
   const paragraphs = [];
   let followsMark = false;
   for (const [at, verb, text] of whole.told) {
+    // A `mark` line in the scenario makes playback pause at the end of the step.
     if (verb === 'mark') {
       followsMark = true;
     } else if (paragraphs.at(-1)?.at === at) {
       paragraphs.at(-1).text += ` ${text}`;
     } else {
+      // A `say` line ends a step and gives its caption. `at` is the number of the step's last
+      // event.
       paragraphs.push({at, text, pauses: followsMark});
       followsMark = false;
     }
   }
+  // The text before the first event introduces the rule.
   const [introduction, ...steps] = paragraphs;
   return {tag, hasRule: variant === 'with', kind: kindOfLesson(played), introduction: introduction.text, steps};
 }
@@ -74,27 +67,24 @@ function eventsOfStep() {
 // shows several events as one step, returns the messages of all those events.
 const waysHere = () => (lessonHere() ? eventsOfStep().flatMap(({ways}) => ways) : view.ways);
 
-// Returns true if the page now shows the damage caused by disabling a Raft rule. The damage appears
-// at the end of the lesson about that rule. A few rules are redundant, and their lessons end
-// without damage.
+// Returns true if the page is showing the failure that a disabled Raft rule causes, such as a lost
+// write. That failure comes at the end of a lesson.
 function showsDamage() {
   const lesson = lessonHere();
   return Boolean(lesson) && !lesson.hasRule && lesson.kind !== 'Redundant' && isAtEnd();
 }
 
-// Returns the client's latest request, for ring.js to draw. A read is labelled as stale while the
-// page shows the damage caused by disabling a Raft rule.
+// Returns the client's latest request, for ring.js to draw. If a lesson's failure is on display and
+// the request is a read, the read is marked as stale.
 const clientHere = () => view.client && {...view.client, isStale: view.client.isRead && showsDamage()};
 
-// Finds committed entries that the current leader lacks. Returns {id, index} for each server that
-// holds one. Entries can be lost only if a Raft rule is disabled, so only the lessons about those
-// rules are checked.
-//
-// A crash resets a server's commit index, so look for commits after every earlier event too.
+// Finds committed entries that the current leader lacks, which is possible only with a Raft rule
+// disabled. Returns {id, index} for each copy of such an entry on a server.
 function lostEntries() {
   const leader = leaderHere();
   if (!lessonHere() || !leader) return [];
   const committed = new Set();
+  // Collect commits from the whole history, because a crash resets a server's commit index.
   for (let position = 1; position <= view.position; position++) {
     for (const server of simulator.look(position).servers) {
       server.log.slice(0, server.committed).forEach(([term], i) => committed.add(`${i + 1}:${term}`));
@@ -157,10 +147,10 @@ function chooseRule() {
 
 const lessonButton = (tag, text) => element('button', {class: 'link', 'data-without': tag, click: () => openLesson(tag)}, text);
 
-// ---- Rendering --------------------------------------------------------------
+// ---- Functions that draw a lesson -------------------------------------------
 
-// Returns the label that goes before a step's caption. For example, "Damage: " marks the step that
-// shows what a disabled Raft rule has broken. Only steps that pause playback have a label.
+// This function returns the prefix for a caption, such as "Outcome: ". Only captions at which
+// playback pauses have one.
 function labelOf(step) {
   if (!step.pauses) return '';
   if (lessonHere().hasRule) return 'With the rule: ';
@@ -168,9 +158,8 @@ function labelOf(step) {
   return showsDamage() ? 'Damage: ' : 'Outcome: ';
 }
 
-// Returns the caption of the lesson step on display, and the Raft rules that servers checked during
-// that step. A step spans several events. Returns undefined unless the current event is a step's
-// last.
+// Returns the caption for the current step of the lesson, and the Raft rules involved in that step.
+// Returns undefined in the middle of a step.
 function lessonNews() {
   const step = lessonStepAt(view.position);
   if (!step) return undefined;

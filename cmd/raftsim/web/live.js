@@ -1,16 +1,14 @@
-// live.js - shows the state of the real cluster that serves this page, by polling GET
-// /cluster and GET /cluster/why. This view changes nothing, but suggests shell commands
-// to try. Fault injection is in lab.js.
-//
-// If the server that hosts this page dies, the browser loads the page from another member.
+// live.js - shows the state of the real cluster that serves this page, by polling its HTTP API.
+// This view is read-only, but suggests shell commands to try.
 
 const POLL_MS = 250, HIDDEN_POLL_MS = 1000;
 const MAX_EVENTS_SHOWN = 20;
 
 const live = {
   cluster: undefined, // the latest response to GET /cluster
-  why: undefined, // the latest response to GET /cluster/why
-  // The cluster's recent events, newest first, each as [time, sentence].
+  why: undefined, // what the server is waiting for, from GET /cluster/why
+
+  // This list holds the cluster's recent events, newest first, each as [time, sentence].
   events: [],
   // Maps a subject, such as the leader or one member, to the last sentence reported
   // about it. This prevents each poll from reporting the same sentence again.
@@ -35,8 +33,8 @@ function noteChanges({leader, term, members, snapshot}) {
   note('members', `The members are ${[...names.values()].join(', ')}.`);
   for (const {id, up} of members) {
     const heard = `${names.get(id)} is reachable again.`;
-    // Only changes in a member's status are announced. Assume that a new member was reachable
-    // before, so that it is not announced as "reachable again".
+    // When we first see a member, pretend that we have already reported it as reachable. Otherwise
+    // the event list would say "reachable again" about a member that was never down.
     live.known[id] ??= heard;
     note(id, up === false ? `${names.get(id)} is unreachable.` : heard);
   }
@@ -90,11 +88,10 @@ async function pollForever() {
   }
 }
 
-// ---- Rendering --------------------------------------------------------------
+// ---- Functions that draw the cluster ----------------------------------------
 
-// Converts the members in a response to GET /cluster into the form that the page draws.
-// A follower's replication progress is left out if it is unknown. Only the leader knows
-// it, and only after that follower has replied.
+// This function converts the members in a response to GET /cluster into the form that the page
+// draws. It leaves out a follower's replication progress if that is unknown.
 const serversOf = ({term, members}) => members.map(({name, raft, role, up, match, lag, ...member}) => ({
   ...member, raft, name: name || raft,
   ...(up === false ? {role: 'unheard'} : {role, term}),
@@ -119,14 +116,11 @@ function drawReasons({index, committed, reasons}) {
 const drawEvents = (events) => events.map(([time, sentence]) => element('li', {},
   element('time', {}, `${new Date(time).toTimeString().slice(0, 8)}.${Math.floor(time / 100) % 10} `), sentence));
 
-// Returns the shell commands that the page suggests, each as [isPossible, description,
-// command]. Only the possible ones are returned.
-//
-// A command must be safe to paste, so it is left out if a name or address in it would
-// need shell quoting. A command that uses the files of `make cluster` is offered only
-// for the servers node1 to node9, which `make cluster` creates.
+// Returns the shell commands to suggest to the user, each as [true, description, command].
 function commandsFor(chosen, servers) {
+  // Commands must be safe to paste, so accept only addresses that need no shell quoting.
   const isPlain = ({http, raft}) => /^[\w.:-]+ [\w.:-]+$/.test(`${http} ${raft}`);
+  // Some commands use the files of `make cluster`, which names its servers node1 to node9.
   const isOurs = ({name}) => /^node[1-9]$/.test(name);
   // Offer the "Crash" and "Shut down" shell commands only if the server is up. With `raftd --lab`
   // they are unnecessary, because the user can crash a server by clicking it.
@@ -134,6 +128,7 @@ function commandsFor(chosen, servers) {
   const transfer = chosen.role === 'leader' ? ' (it transfers leadership first)' : '';
   const dead = lab.isOpen ? lab.servers.filter(({role}) => role === 'down')
     : [chosen, ...servers].filter((server) => server.role === 'unheard').slice(0, 1);
+  // The first element of each row says whether to offer that command.
   return [
     [isUp && isOurs(chosen), `Crash ${chosen.name} (run this in the directory where you ran make cluster)`,
       `kill -9 $(cat build/cluster/${chosen.name}.pid)`],
@@ -193,7 +188,7 @@ async function openPart(name) {
   }
   if (name !== 'play' && simulator) pause();
   if (part !== 'embed') part = name === 'play' ? '' : name;
-  // If the simulator was already running, write its scenario and the new tab into the URL.
+  // Record the selected tab in the URL. Skip this if the simulator has only just started.
   if (simulator && !isNew) showLink();
 }
 

@@ -1,6 +1,5 @@
-// logs.js - draws the servers' logs as in Figure 6, with a row per server and a column
-// per index. Empty columns are drawn from the start, so that the page does not shift as
-// the logs grow.
+// logs.js - draws the servers' logs as in Figure 6, with a row per server and a column per index.
+// The number of columns is fixed, so that the page does not shift as the logs grow.
 
 const COLUMNS = 10;
 // The headings and tooltips of the columns to the right of the log.

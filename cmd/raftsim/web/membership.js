@@ -14,10 +14,10 @@ function withSubscript(name) {
   return subscript ? [base, element('sub', {}, subscript)] : [base];
 }
 
-// ---- Configuration entries in a log -----------------------------------------
+// ---- Functions that read configuration entries ------------------------------
 
-// Returns the index of the last configuration entry before `index` in a server's log. Returns
-// undefined if there is none in the part of the log that the page has.
+// This function returns the index of the last configuration entry before `index` in a server's log,
+// or undefined if it finds none.
 function configIndexBefore({log, first = 1}, index) {
   // Older log entries may be missing, because the simulator sends only the end of each
   // log. Stop at the first missing entry.
@@ -48,29 +48,26 @@ function describeConfigEntry(server, index) {
     description: `the configuration ${isNew ? 'C_new ' : ''}of ${membersText(voters)}`};
 }
 
-// ---- The cluster's configuration --------------------------------------------
+// ---- Functions that choose the configuration to show ------------------------
 
-// Servers can disagree about the configuration. Returns the servers whose version the page should
-// show, using the first of these that exists:
-//   1. all leaders, highest term first
-//   2. the candidate with the highest term
-//   3. the server with the most up-to-date log
-// The list may be empty.
+// Servers can disagree about the configuration, so this function picks whose to show.
+// It returns a list of servers, which may be empty.
 function referenceServers(servers) {
   const newestFirst = (role) => servers.filter((server) => server.role === role).sort((a, b) => b.term - a.term);
   const lastTerm = ({log}) => log.at(-1)?.[0] || 0;
+  // Prefer the leaders. An outdated leader may coexist with the current one.
   if (newestFirst('leader').length > 0) return newestFirst('leader');
   const byLog = servers.filter(({voters}) => voters).sort((a, b) => lastTerm(b) - lastTerm(a) || b.log.length - a.log.length);
+  // Otherwise take the newest candidate, or else the server with the most up-to-date log.
   return [...newestFirst('candidate'), ...byLog].slice(0, 1);
 }
 
-// Returns the paper's name for a server's configuration: "C_old", "C_old,new" or
-// "C_new". Returns '' if there has been no membership change.
-//
-// The simulator normally supplies the name in `config`. If a scenario disables a rule of joint
-// consensus, it may not. Then deduce the name from a C_old,new entry in any server's log.
+// Returns the paper's name for a server's configuration: "C_old", "C_old,new" or "C_new". Returns
+// '' if there has been no membership change.
 function configNameOf({config, voters}, servers) {
   if (config || !voters) return config;
+  // The simulator may omit the name when a rule of joint consensus is disabled. Deduce the name
+  // from a C_old,new entry in any server's log.
   const joint = servers.flatMap(({log}) => log.slice(-LATEST)).find((entry) => entry[3]?.newVoters);
   if (!joint) return '';
   return voters === joint[3].newVoters ? 'C_new' : 'C_old';
@@ -113,8 +110,8 @@ function tallyOf({role, votes, peers, log}) {
 function majoritiesOf(servers) {
   return referenceServers(servers).filter(({learners}) => learners || isInTransition(servers)).map((server) => {
     const {id, role, voters, newVoters, learners, log} = server;
-    // Show no name while new servers are still catching up as non-voting members. The name could be
-    // "C_new", left over from the previous change, and suggest that this change is done.
+    // Leave the configuration unlabelled while new servers are catching up. A "C_new" label left
+    // over from the previous membership change would suggest that this change is done.
     const name = learners && !newVoters ? '' : configNameOf(server, servers);
     return {id, role, name, voters, newVoters, learners, index: configIndexBefore({log}, log.length + 1), tally: tallyOf(server)};
   });

@@ -28,11 +28,8 @@ function messageOf(key, text) {
   return {key: `m${key}`, words, from: Number(from), to: Number(to), look, label, text, description};
 }
 
-// Returns the messages in flight, ready for drawing. In each, `at` says how far the message has
-// travelled, and `words` identifies it in a `deliver` or `drop` command.
-//
-// `delay` is the travel time between neighbouring servers, in ticks. Pass undefined if the user
-// delivers messages by hand, to draw them queued at the receiver.
+// Returns the messages in flight, ready for drawing. `delay` is the travel time in ticks between
+// servers that are drawn next to each other. It is undefined if the user delivers messages by hand.
 function messagesOf(messages, delay) {
   const count = view.servers.length;
   const kinds = {}, links = {};
@@ -42,6 +39,8 @@ function messagesOf(messages, delay) {
     // Servers are drawn in a circle, and a message to a more distant server takes longer. This
     // formula must match player_network.c.
     const apart = Math.abs(from - to), takes = delay && delay * Math.min(apart, count - apart);
+    // `words` selects this message in a scenario command such as `drop`. `at` is the fraction of
+    // the way that the message has travelled.
     return {...message, place, words: nth > 1 ? `${words} nth=${nth}` : words,
       // If the user's system asks for reduced motion, a message stays near the middle
       // of its link instead of moving.
@@ -60,13 +59,11 @@ function drawnOf(messages) {
   });
 }
 
-// Schedules the animation of one scenario event, so that a reply leaves when its request arrives.
-// `ways` lists the event's sends, deliveries and role changes, in order.
-//
-// Returns two lists:
-//   waves  when each message starts and stops moving
-//   turns  when each server changes its role, term or votes
+// Schedules an animation, so that each reply leaves when its request arrives. The argument lists
+// the sends, deliveries and role changes to animate, in order.
 function wavesOf(ways) {
+  // `waves` collects the times at which messages move. `turns` collects the times at which servers
+  // change their role, term or votes.
   const left = new Map(), waves = [], turns = [];
   let now = 0;
   for (const [number, second, text, term] of ways) {

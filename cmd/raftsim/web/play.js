@@ -3,22 +3,17 @@
 
 let ring;
 const time = {isRunning: false, isFlow: false, isReplay: false, speed: 1, due: 0, timer: undefined};
-// The text that describes the current event:
-//   now     the headline
-//   before  the smaller line below it, which often says what led up to the event
-//   told    the simulator's own account of the event, or ''; it can become the next `before`
+// The text that describes the current event. The field `now` is the headline, and the field
+// `before` is a smaller line that gives the background.
 const news = {now: '', told: '', before: '', rules: [], place: LAST};
-// BEAT_MS is the real time between two heartbeats at normal playback speed.
-//
-// EVENT is the width that an instantaneous event, such as a crash, takes up on the playback slider.
-// The slider's unit is one simulated tick.
+// At normal playback speed, heartbeats are BEAT_MS apart. On the playback slider, an instant event
+// such as a crash is drawn as wide as EVENT ticks.
 const BEAT_MS = 2400, EVENT = 5;
 
-// ---- Narration --------------------------------------------------------------
+// ---- Functions that describe the current event ------------------------------
 
-// Updates the text that describes the current event. `flows` is true if playback has only advanced
-// by one tick. The old text then stays, unless something notable happened, such as a safety
-// violation.
+// This function updates the text that describes the current event. Pass true while time is running
+// tick by tick. The old text then stays until something notable happens.
 function readNews(flows) {
   const ofLesson = lessonNews();
   if (ofLesson) {
@@ -26,8 +21,7 @@ function readNews(flows) {
     return;
   }
   const isFlow = Boolean(flowHere());
-  // An `expect` command changes nothing, so there is nothing to describe. Go back to the latest
-  // other command.
+  // An `expect` command only checks the state, so show the text for the command before it.
   let seen = view;
   for (let i = view.position; seen.event.startsWith('expect') && i > 1;) seen = simulator.look(--i);
   const weight = Math.max(0, ...seen.says.map(([of]) => of));
@@ -35,6 +29,7 @@ function readNews(flows) {
   if (flows && isFlow && weight < 2 && !harm) return;
   const important = seen.says.filter(([of]) => of === weight).map(([, text]) => text);
   const isPlain = weight < 2 && (isFlow || /^(cut|heal)/.test(seen.event));
+  // The simulator's own description of this event. It can reappear under the next event's headline.
   const told = isPlain ? '' : important.splice(isFlow ? -1 : -2).join(' ');
   const now = harm?.[0] || (whole.differs?.event === view.position && whole.differs.text) || told || captionOf(seen);
   const place = placeOf(view.position, ticks || undefined), isNext = place > news.place;
@@ -43,9 +38,8 @@ function readNews(flows) {
     now, told, place, rules: seen.rules});
 }
 
-// Draws the Raft rules that servers checked during the current event. Rules that did not apply come
-// first, followed by those that did. Routine rules, such as choosing an election timeout, come
-// last.
+// Lists the Raft rules that explain the current event. Rules whose condition was false come first.
+// Routine rules, such as choosing an election timeout, come last.
 function drawWhy(all) {
   const rank = (rule) => (rule.routine ? 2 : rule.taken);
   return [...all].sort((a, b) => rank(a) - rank(b)).map(({servers, place, values, taken, routine}) =>
@@ -72,11 +66,12 @@ function lookAtPlace(place) {
   if (lessonHere() && !isStop()) step(1);
 }
 
-// Returns which terms have a leader at each position of the playback slider. For example, an
-// element [2, 3] means that the leaders of terms 2 and 3 coexist there. Future positions stay empty
-// while they could give away a quiz answer.
+// Returns, for each position of the playback slider, the terms that have a leader. For example, [2,
+// 3] means that the leaders of terms 2 and 3 coexist.
 function termsLed() {
   const led = whole.led.map(([event, count, id, term]) => [placeOf(event, whole.flows[event] ? count : 0), id, term]);
+  // If the scenario has an unanswered quiz question, hide the future, which could reveal the
+  // answer.
   const moments = Array.from({length: placeOf(whole.end)}, () => []), last = hidesEnd() ? placeOf(view.position) : moments.length;
   led.forEach(([from, id, term], i) => {
     const to = led.find(([, other], k) => k > i && other === id)?.[0] ?? last;
@@ -89,9 +84,9 @@ function termsLed() {
 
 const told = (verb) => whole.told.filter(([, what]) => what === verb);
 // Returns the scenario's chapters, each as [event number, title]. A line `mark TITLE` in the
-// scenario starts a chapter. The lessons (lesson.js) instead have an untitled chapter wherever
-// playback pauses.
+// scenario starts a chapter.
 function chapters() {
+  // A lesson (see lesson.js) has no titles, so use the steps at which it pauses.
   if (lessonHere()) return lessonHere().steps.filter(({pauses}) => pauses).map(({at}) => [at, '']);
   return told('mark').map(([position, , text]) => [position + 1, text]);
 }
@@ -119,8 +114,8 @@ function clusterHere() {
 function drawSaid() {
   const questions = withAnswers(whole), {position} = view;
   redraw('questions', [questions, position, whole.end], drawQuestions);
-  // The explanation of a quiz answer is usually attached to the next event. If the user has just
-  // answered, show that text now too.
+  // If the user has just answered a quiz question, also show the next event's commentary. That
+  // commentary usually explains the answer.
   const isTold = questions.some(({known, given}) => known === position && given);
   put(byId('said'), {text: told('say').filter(([at]) => at === position || (isTold && at === position + 1))
     .map(([, , text]) => text).join(' ')});
@@ -132,9 +127,9 @@ function drawTime() {
   byId('back').disabled = view.position === 0;
   byId('next').disabled = isAtEnd();
   byId('undo').disabled = former.length === 0;
-  // Playback continues past the scenario's end, so that the cluster keeps running. The slider then
-  // rests at its right end, and needs no update.
   const slider = byId('position');
+  // Update the slider, unless playback is running past the scenario's end and the slider is already
+  // at its maximum.
   if (!isAtEnd() || slider.value !== slider.max || !time.isRunning) {
     Object.assign(slider, {max: placeOf(whole.end), value: placeOf(view.position, ticks || undefined)});
   }
@@ -225,11 +220,10 @@ function renderAfter() {
   look(view.position, ticks || undefined);
 }
 
-// ---- Playback ---------------------------------------------------------------
+// ---- Functions that control playback ----------------------------------------
 
-// The ids of the panels that are scrolled into view. Only the drawing of the servers ("stage") and
-// the table of their logs ("disks") count. Playback waits while neither is in view, or while the
-// browser tab is hidden.
+// This set holds the ids of the cluster's panels that are scrolled into view. Playback waits until
+// the user can see at least one of them.
 const inSight = new Set(['stage']);
 const isSeen = () => !document.hidden && inSight.size > 0;
 
@@ -277,8 +271,8 @@ function run() {
     pause();
   } else {
     if (lessonHere() && isAtEnd()) look(0);
-    // Playback appends commands to the last valid scenario, and puts the result in the editor. If
-    // the editor holds invalid text, save that text first, so that Undo can restore it.
+    // Playback can overwrite the text in the scenario editor. If the user has left an invalid edit
+    // there, save it so that Undo can restore it.
     if (story !== played) former.push([story, view.position, ticks]);
     Object.assign(time, {isRunning: true, due: 0, isReplay: view.position < whole.end});
     goOnIn(0);
@@ -305,8 +299,8 @@ function jump(event, count) {
 // Returns true if the current scenario is the user's own. Any scenario without a title counts as
 // the user's.
 const isOwn = () => !/^\s*title\s/mi.test(played);
-// Lets the user return to their own scenario after opening another. The format is [text, event
-// number, ticks], and the last two are optional.
+// The last scenario that the user made, kept so that they can return to it after opening an
+// example. The array holds the arguments for change().
 let own = [FIRST];
 
 function openText(text) {

@@ -1,7 +1,7 @@
-// quiz.js - shows a scenario's quiz questions (recording/quiz.h), and hides whatever would reveal
-// an answer early.
+// quiz.js - shows a scenario's quiz questions (recording/quiz.h), and hides whatever would reveal a
+// solution early.
 
-// The user's answers, keyed by question id. An answer is the number of a choice, counted from 1.
+// This map records which choice the user picked for each question id. Choices are counted from 1.
 const answered = new Map();
 // True if the user asked to see the scenario's text and diagram, which reveal the quiz
 // answers.
@@ -17,9 +17,8 @@ const withAnswers = ({title, questions}) => questions.map((question) => {
 const isOpen = ({given, known}) => !given && view.position < known;
 const hidesEnd = () => !isSpoiled && withAnswers(whole).some(isOpen);
 
-// Returns the number of the event to show after the user answers a quiz question. Normally that is
-// event number `known`, at which the scenario checks the answer. For a question about a vote, it is
-// the event at which the server voted, because that shows the reason.
+// Returns the number of the event that reveals the solution to a quiz question. Normally that is
+// event number `known`. For a question about a vote, it is the event at which the server voted.
 function reasonOf({asked, known, what}) {
   const [, id] = /^S(\d+)\.vote$/.exec(what) || [];
   const voteAt = (event) => simulator.look(event).servers[id - 1].vote;

@@ -1,24 +1,19 @@
-// ring.js - draws a cluster, simulated or real, as a ring of servers with messages in flight.
+// ring.js - draws a cluster, simulated or real, as a ring of servers with messages in flight. Text
+// from users is inserted as text, never as HTML.
 //
-// Its input is an object with four fields:
+// The input is an object with the four fields below. Unknown values are omitted.
 //
-// servers: [{id, name, role, term, timer, of, votes, voters}]
-//   timer    the number of ticks left until a timeout
-//   of       the timer's full length
-//   A simulated server also has `incomingSnapshot`, and the fields from membershipOf().
+// `servers` is a list of {id, name, role, term, timer, of, votes, voters}. A server's timeout lasts
+// `of` ticks, and `timer` of them are left. Simulated servers also have `incomingSnapshot` and the
+// fields from membershipOf().
 //
-// links: [{from, to, cut}]
+// `links` is a list of {from, to, cut}.
 //
-// client: {server, asked, told, isRead, value, isStale}
-//   asked    the request
-//   told     the request's outcome so far
+// `client` is {server, asked, told, isRead, value, isStale}. The request is in `asked`, and its
+// outcome so far is in `told`.
 //
-// messages: [{key, from, to, look, label, text, description, at, perTick}]
-//   look     the CSS class
-//   at       the fraction of the way that the message has travelled
-//   perTick  the fraction that it travels per tick
-//
-// Unknown values are omitted. Text from users is inserted as text, never as HTML.
+// `messages` is a list of {key, from, to, look, label, text, description, at, perTick}. `look` is a
+// CSS class. A message's position `at` goes from 0 to 1, and grows by `perTick` each tick.
 
 // Messages move at 20 frames per second. Their animations are synchronized, so that one
 // repaint by the browser serves all of them.
@@ -31,10 +26,8 @@ const RING = {width: 600, height: 540, x: 229, y: 198, radius: 57};
 // style.css uses as classes, are replaced with clearer ones.
 const roleName = (role) => ({asking: 'PreVote', unheard: 'unreachable'}[role] || role);
 
-// Returns the two small labels on a server's circle. The upper label, such as "uses C_old", names
-// the configuration that the server follows. The lower label, such as "in C_new", names the
-// configurations that have the server as a member. While the server receives a snapshot, the lower
-// label shows the progress instead.
+// Returns the small labels above and below a server's circle, such as "uses C_old" and "in C_new".
+// While the server receives a snapshot, the lower label shows the progress instead.
 function badgesOf({uses, belongsTo, incomingSnapshot}) {
   const upper = {text: uses, y: -RING.radius - 2}, lower = {text: belongsTo, y: RING.radius + 4};
   if (incomingSnapshot) {
@@ -57,8 +50,8 @@ function pressed(keys, act) {
 
 const abbreviate = (text) => (text.length > 9 ? `${text.slice(0, 8)}…` : text);
 
-// Returns three texts about a client's write. The page draws `label`, and shows `request` and
-// `outcome` in a tooltip.
+// Describes a client's write and its outcome so far. Returns a short label such as "x=1 ✓ written",
+// and two longer texts for the tooltip.
 function describeWrite({asked, told}) {
   const write = readable(asked);
   const [status, outcome] = {

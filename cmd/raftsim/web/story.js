@@ -1,11 +1,7 @@
-// story.js - holds the state of the simulator tab.
+// story.js - holds the state of the simulator tab: a scenario, and how far it has been played.
 //
-// The state is a scenario, which is a text with one command per line, and a position in it. Every
-// user action appends a command. The commands are also called events, and the position is an
-// event's number.
-//
-// Most commands are shown in a single step. A command like `run 10 delay=2`, which runs the cluster
-// for 10 ticks, is shown tick by tick. The code calls that kind of command a "flow".
+// A scenario is a text with one command per line, such as `crash S1`. The code calls these commands
+// events. Every user action appends one.
 
 const FIRST = `servers 5
 options paper seed=248 election=30..60 heartbeat=12
@@ -25,19 +21,18 @@ let played = FIRST;
 let whole;
 // The cluster state on display, as printed by web_view.c.
 let view;
-// The number of ticks shown so far of a command that is played tick by tick, such as `run 10
-// delay=2`. It is 0 for other commands.
+// How far playback has got into the current `run` command, in ticks. It is 0 for a command that is
+// shown in a single step.
 let ticks = 0;
-// The undo stack. Each element is [scenario text, event number, ticks].
+// The undo stack. Each element saves a scenario's text and the playback position in it, as the
+// arguments for change().
 const former = [];
 
-// Classifies the scenario's events, and returns two arrays that are indexed by event
-// number.
+// Classifies the scenario's commands. checks[i] is true if command i only checks the cluster's
+// state.
 //
-// checks[i] is true if event i only checks the cluster's state, as `expect` does.
-//
-// flows[i] is {line, ticks, delay} if event i lets time pass with the command `run
-// TICKS delay=DELAY`. Otherwise it is null.
+// A "flow" is a command that is played tick by tick, such as `run 10 delay=2`. If command i is one,
+// flows[i] holds its line number and its two arguments. Otherwise flows[i] is null.
 function readEvents(text, {lines}) {
   const source = text.split('\n'), events = lines.map((line) => (source[line - 1] || '').trim());
   return {checks: events.map((event) => /^(with(out)?: *)?(expect|violates)/i.test(event)), flows: events.map((event, i) => {
@@ -74,7 +69,7 @@ function load(text, event = LAST, count = MOST_TICKS) {
     played = text;
     whole = {...seen, ...readEvents(text, seen)};
     look(Math.min(event, whole.end), count);
-  // The new scenario is unusable, so put the simulator back to the previous scenario and event.
+  // The new scenario is unusable. Calling look() reloads the old one at the same position.
   } else if (view) look(view.position, ticks || undefined);
   return seen.error || '';
 }
@@ -122,8 +117,8 @@ function happen(line) {
 // scenario's last line.
 function undo() {
   const [text, event, count] = former.pop() || [story.trimEnd().replace(/[^\n]*$/, '')];
-  // Set the current text first, so that change() sees no edit. Otherwise it would push this undo
-  // onto the undo stack.
+  // change() adds to the undo stack if `text` differs from `story`. Make them equal to prevent
+  // that.
   story = text;
   change(text, event, count);
 }
@@ -157,9 +152,8 @@ function goOn() {
   }
 }
 
-// Returns true if playback should pass this event without stopping. Playback always stops at an
-// event that has commentary (a `say` line). In a lesson (lesson.js), it stops nowhere else. In
-// other scenarios, it skips only checks such as `expect`.
+// Returns true if playback should skip this event. Playback skips checks such as `expect`, and all
+// events in a lesson (lesson.js). However, it never skips an event that has commentary.
 const isSilent = (event) => (whole.checks[event] || Boolean(lessonHere())) && !whole.told.some(([at, verb]) => at === event && verb === 'say');
 const isStop = () => view.position === 0 || view.position === whole.end || !isSilent(view.position);
 
@@ -178,11 +172,9 @@ const scenarios = new Map(); // the text of each built-in scenario, by name
 const titleOf = (name) => /^title +(.*)/m.exec(scenarios.get(name))?.[1];
 const nameHere = () => [...scenarios.keys()].find((name) => scenarios.get(name) === played);
 
-// The view that the page shows. The same word follows the "&" in the page's URL:
-//   ''        the simulator
-//   'embed'   the simulator, embedded in another page
-//   'live'    the real cluster
-//   'figure'  the list of Raft rules
+// The view that the page shows: 'live' for the real cluster, 'figure' for the list of Raft rules,
+// or '' for the simulator. 'embed' is the simulator inside another page. The value also appears in
+// the URL, after "&".
 let part = '';
 
 // Returns the URL fragment for the scenario and event on display. A built-in scenario appears by
@@ -194,16 +186,14 @@ function linkHere() {
 
 const decodeLink = (text) => { try { return decodeURIComponent(text); } catch { return undefined; } };
 
-// Parses the URL fragment. Returns undefined if it has no scenario, and otherwise:
-//   text     the scenario; if the link was cut short, only its complete lines
-//   event    the number of the event to show
-//   count    how many ticks of that event to play
-//   problem  an error message, if any
+// Parses the URL fragment. Returns the scenario's `text`, the `event` to show, and the `count` of
+// ticks to play in that event. Returns undefined if the URL has no scenario.
 function readLink() {
   const [, text, event, count] = /^#?(.*?)(?:@(\d+)(?:\.(\d+))?)?$/.exec(location.hash.split('&')[0]);
   if (!text) return undefined;
   const known = scenarios.get(text), named = known || decodeLink(text);
   if (named === undefined || (!named.endsWith('\n') && simulator.play(named))) {
+    // The link was cut short. Keep its complete lines, and return an error message with them.
     const left = decodeLink(/^.*%0A|/i.exec(text)[0]);
     return {text: left || FIRST, problem: `This link is incomplete: ${left ? 'the end of its scenario' : 'its scenario'} is missing. Check that you copied the whole link.`};
   }
@@ -213,14 +203,13 @@ function readLink() {
   return {text: named, event: Number(event ?? (known || asks ? 0 : LAST)), count: Number(count ?? MOST_TICKS)};
 }
 
-// ---- Saving state across reloads --------------------------------------------
+// ---- Functions that save state across reloads -------------------------------
 
-// The URL fragment that the page last put in the address bar. It holds only the
-// scenario and position, so that it can be shared. Private state, such as quiz answers,
-// is saved in sessionStorage instead.
+// This variable holds the URL fragment that the page last put in the address bar. Users share that
+// URL, so private state such as quiz answers goes into sessionStorage instead.
 let address = location.hash;
-// The page's previous URL fragment. Suppose that the user reloads just as the page updates its URL.
-// The browser then loads the old URL, and the page must still recognize its saved state.
+// The page's previous URL fragment. Saved state is restored only if it matches the URL. We accept
+// this older URL too, because a reload can race with an update of the URL.
 let previousAddress = address;
 
 function showLink() {
@@ -233,7 +222,7 @@ function showLink() {
 function save() {
   const all = {address, previousAddress, text: story, event: view.position, count: ticks, former: former.slice(-30),
     answered: [...answered], reached: [...reached], isRunning: time.isRunning};
-  try { sessionStorage.setItem('raft', JSON.stringify(all)); } catch { /* the browser forbids sessionStorage, so this state is lost on reload */ }
+  try { sessionStorage.setItem('raft', JSON.stringify(all)); } catch { /* if the browser blocks storage, carry on without saving */ }
 }
 
 function readSaved() {

@@ -21,9 +21,8 @@ $(B)/page.html: $(wildcard $(PAGE)/* tests/scenarios/*.raft docs/labs.md) \
 	$(call SAY,PAGE)
 	$(Q)sh $(PAGE)/assemble.sh $(PAGE)/core.wasm > $@
 
-# Turns page.html into a C array, which raftd serves at `GET /`. A <template> element is
-# appended to this copy. When the page's scripts find that element, they know that they
-# are talking to a real server.
+# Turns page.html into a C array, which raftd serves at `GET /`. The appended <template>
+# tag tells the page's scripts that the page came from raftd, not from a local file.
 $(B)/page.c: $(B)/page.html
 	$(Q){ echo 'extern const unsigned char page_html[];'; \
 		echo 'const unsigned char page_html[] = {'; \

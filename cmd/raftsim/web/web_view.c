@@ -196,14 +196,8 @@ static void put_sentences(FILE *out, const struct timeline *timeline)
     fputc(']', out);
 }
 
-/* Prints the steps of the current event in order, as a JSON list for the web UI
- * to animate. Each step is an array of one, three or four elements:
- *
- * - [number]: the message with this number was sent.
- * - [number, arrived, text]: the message was delivered (arrived = 1) or lost
- *   (arrived = 0). `text` describes the message.
- * - [0, id, role, term]: server `id` changed state. The message number is 0,
- *   because this step is not a message. */
+/* Prints the JSON field "ways", which the web UI animates. It lists the message
+ * traffic and role changes during the current scenario command, in order. */
 static void put_ways(FILE *out, const struct timeline *timeline)
 {
     enum { MAX_EVENTS = 200 };
@@ -219,13 +213,17 @@ static void put_ways(FILE *out, const struct timeline *timeline)
             event->state == NULL) {
             continue;
         }
+        /* Each item is an array. Sending a message is just [message number]. */
         fprintf(out, "%s[%llu", separator, (ull)event->number);
         separator = ",";
         if (event->state != NULL) {
+            /* A server's change of state is [0, server id, role, term]. */
             fprintf(out, ",%zu,\"%s\",%llu", event->server_index + 1,
                     server_state_role_text(event->state),
                     (ull)event->state->current_term);
         } else if (event->what == SIM_RECEIVED) {
+            /* A delivery is [message number, 1, description]. A lost message
+             * has 0 in place of the 1. */
             fprintf(out, ",%d,", event->delivery == SIM_ARRIVED);
             escape_json(out, recording_routed_message_text(timeline->recording,
                                                            event->message));
@@ -235,11 +233,9 @@ static void put_ways(FILE *out, const struct timeline *timeline)
     fputc(']', out);
 }
 
-/* Prints two JSON fields that link the events to the scenario's text:
- *
- * - "lines" holds the line number of each event.
- * - "told" holds the narration, that is, the headings and commentary. Each item
- *   starts with the number of the preceding event. */
+/* Prints two JSON fields about the scenario's text. "lines" gives each
+ * command's line number. "told" lists the scenario's headings and
+ * commentary. */
 static void put_lines(FILE *out, const struct timeline *timeline)
 {
     const char *separator = "";
@@ -255,6 +251,8 @@ static void put_lines(FILE *out, const struct timeline *timeline)
 
         at += at < timeline->event_count && timeline->first_lines[at + 1] == i;
         if (event->verb == SCENARIO_MARK || event->verb == SCENARIO_SAY) {
+            /* Print [n, "mark" or "say", text], where the text follows command
+             * number n in the scenario. */
             fprintf(out, "%s[%zu,\"%s\",", separator, at,
                     scenario_verb_text(event->verb));
             escape_json(out, event->words[0]);
@@ -265,11 +263,13 @@ static void put_lines(FILE *out, const struct timeline *timeline)
     fputc(']', out);
 }
 
-/* Prints each moment at which a server gained or lost leadership, as [event,
- * ticks, server id, term]. The term is 0 for a loss.
+/* Prints each moment at which a server gained or lost leadership, as a JSON
+ * array:
  *
- * An event such as `run` can last many ticks, so `ticks` says how far into the
- * event the change happened. */
+ * - the number of the scenario command that was running
+ * - how many ticks that command had run for
+ * - the server's id
+ * - the server's term, or 0 if it lost leadership */
 static void put_leads(FILE *out, const struct recording *recording)
 {
     fputs(",\"led\":[", out);

@@ -14,10 +14,8 @@
 struct web_view {
     struct scenario *scenario; /* NULL until a scenario is played */
     struct timeline timeline;
-    /* True if the simulation has run for longer than the scenario says. That
-     * happens if web_view_advance_and_print() is called when the last command
-     * is not `run N delay=D`. The next web_view_play() must then start from the
-     * beginning. */
+    /* True if the simulation has run extra ticks that `scenario` does not
+     * record. The next web_view_play() must then start from the beginning. */
     bool is_ahead;
 };
 
@@ -39,11 +37,11 @@ void web_view_close(struct web_view *web_view);
 void web_view_print(FILE *out, struct web_view *web_view, size_t position,
                     size_t max_entries);
 
-/* Runs the cluster for `ticks` more ticks. The scenario's last command must be
- * `run N delay=D`, because this function works by adding `ticks` to N.
+/* Runs the cluster for `ticks` more ticks, and prints its state like
+ * web_view_print(). Activity from earlier ticks is left out.
  *
- * Prints the same JSON as web_view_print(), but lists only the messages and
- * rules from the new ticks. */
+ * The scenario must end with a command that lets time pass, such as `run 10
+ * delay=2`. This function lengthens that command. */
 void web_view_advance_and_print(FILE *out, struct web_view *web_view,
                                 uint64_t ticks, size_t max_entries);
 

@@ -1,16 +1,11 @@
-// without.js - shows what goes wrong when one of Raft's rules is disabled.
-//
-// This file draws the checkbox that turns a rule on and off. It also searches random scenarios for
-// a violation of a safety property (Figure 3 of the Raft paper). The handwritten examples are
-// played by lesson.js instead.
+// without.js - lets the user turn off one of Raft's rules, and searches random scenarios for a
+// resulting safety violation (Figure 3 of the Raft paper).
 
-// The Raft rules for which the random search is offered. With any one of them disabled, the search
-// soon finds a safety violation. The other rules protect only liveness, or concern events that the
-// search never generates, such as reads.
+// The search is offered only for these rules, because it soon finds a violation when one of them is
+// off. raft/rules.h explains the names.
 const SEARCHABLE = ['RV_2', 'CND_2', 'UP_1', 'LDR_4', 'CM_1', 'PS_1', 'AE_1', 'AE_2', 'AE_3'];
-// Matches the scenario line that puts a Raft rule on trial: "options ... without=RULE" disables the
-// rule, and "options ... with=RULE" keeps it enabled. The three groups capture the start of the
-// line, the word "with" or "without", and the rule's name.
+// Matches the scenario option that turns a Raft rule off (without=RULE) or on (with=RULE). The
+// groups capture the start of the line, the word "with" or "without", and the rule's name.
 const TRIAL = /^( *options\b[^#]*? )(with|without)=([\w.]+)/im;
 
 const otherVariant = (text) =>
@@ -86,8 +81,8 @@ async function goWithout(tag, seed = Date.now() % 1e9 + 1) {
     }
     put(byId('now'), {text: `Searching for a safety violation: tried ${countScenarios(count)} without this rule …`});
     await new Promise((done) => { setTimeout(done); });
-    // Stop looking for a violation if the user has started another search or playback. Also stop if
-    // the user has changed the scenario, left this view, or opened a dialog.
+    // Abandon the search if the user has moved on to something else, such as another scenario or
+    // tab.
     if (goWithout.player !== player || time.isRunning || played !== before || byId('play').hidden || document.querySelector('dialog[open]')) return;
   }
   const found = await shorten(player, lines, harm);
@@ -113,14 +108,13 @@ function switchRule() {
   return render();
 }
 
-// Makes the button that searches random scenarios for a safety violation, with the Raft rule `tag`
-// disabled. Returns [button], or [] if that rule is not in SEARCHABLE.
+// Makes the "Find another example" button, which searches for a failure caused by disabling the
+// Raft rule `tag`. Returns [button], or [] if the search does not support that rule.
 const searchButton = (tag) => (SEARCHABLE.includes(tag)
   ? [element('button', {class: 'link', 'data-search': tag, click: () => goWithout(tag)}, 'Find another example')] : []);
 
-// Draws a checkbox that turns one Raft rule on and off, labeled with the rule's text. The label is
-// struck out while the rule is off. The scenario chooses the rule with the option `with=RULE` or
-// `without=RULE`. If it has neither option, nothing is drawn.
+// Draws a checkbox that turns one Raft rule on and off. It is ticked if the scenario says
+// `with=RULE`, and unticked if it says `without=RULE`. For other scenarios, nothing is drawn.
 function drawSwitch(text = played) {
   const [, , variant, name] = TRIAL.exec(text) || [], isLesson = text === played && Boolean(lessonHere());
   redraw('switch', [variant, name, isLesson], () => {

@@ -14,12 +14,11 @@
     __attribute__((export_name(#name))) type name parameters; \
     type name parameters
 
-/* Defines a function that returns text to JavaScript. The function opens an
- * in-memory stream named `out`, runs the statement `print`, and returns
- * whatever was written to `out`.
+/* Defines a function that returns text to JavaScript. The macro's last argument
+ * is a statement that writes the text to the stream `out`.
  *
- * JavaScript gets the text's length from answer_bytes(). The next call to any
- * ANSWER function frees the text. */
+ * The text stays valid until JavaScript asks for another text. answer_bytes()
+ * returns its length. */
 #define ANSWER(name, parameters, print)       \
     FOR_PAGES(const char *, name, parameters) \
     {                                         \
