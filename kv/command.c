@@ -1,21 +1,8 @@
 /* SPDX-License-Identifier: MIT
  *
- * command.c - encodes and decodes commands.
- *
- * A command starts with a header:
- *
- * - u8 format version, u32 number of operations
- * - u64 session, u64 sequence number (version 2 and later)
- * - u64 ticket, which identifies a transaction (version 3)
- *
- * The operations follow. Each has up to three parts:
- *
- * 1. u8 type, u16 key length, key
- * 2. u64 flags, u64 index, u64 session
- * 3. u8 tag, u32 value length, value
- *
- * DELETE has only part 1, PUT has parts 1 and 3, and the other types have all
- * three.
+ * command.c - encodes and decodes commands. A command is a header followed by a
+ * list of operations. For the byte layout, see "Key-value command" in
+ * docs/storage.md.
  *
  * Encoded commands come from disk and from other servers, so the whole command
  * is validated before its first operation is returned. */
@@ -30,8 +17,8 @@ enum {
     /* Size of the session id and the sequence number. Only format versions 2
      * and later have these fields. */
     SEQUENCE_BYTES = 8 + 8,
-    /* Size of the ticket, a number that identifies a transaction. Only format
-     * version 3 has this field. */
+    /* Size of the transaction id. Only commands that are transactions (format
+     * version 3) have this field. */
     TICKET_BYTES = 8,
     OPERATION_BYTES = 1 + 2, /* operation type and key length */
     EXTRA_BYTES = 8 + 8 + 8, /* flags, index, session */
@@ -292,8 +279,9 @@ bool kv_command_open(struct kv_command_reader *reader, const uint8_t *bytes,
         return false; /* trailing bytes after the last operation */
     }
     if (reader->version == 2 && reader->session == 0 && !has_extras(op.type)) {
-        /* This command must be corrupt. It uses no feature of version 2, so the
-         * encoder would have written it as version 1. */
+        /* The command is corrupt: it claims format version 2, but uses only
+         * features of version 1. The encoder always picks the oldest version
+         * that suffices. */
         return false;
     }
     reader->offset = first;

@@ -31,9 +31,8 @@ enum kv_operation_type {
     KV_PUT = 1,
     KV_DELETE = 2,
 
-    /* One log entry can hold many KV_PUT and KV_DELETE operations. An operation
-     * of the types below needs an entry to itself, unless it is part of a
-     * transaction. */
+    /* Outside a transaction, only KV_PUT and KV_DELETE can be batched. Any
+     * other operation must be the only one in its log entry. */
 
     /* Stores a value, unless the key already has the same value, value type and
      * flags. KV_PUT, in contrast, always counts as a change to the key. */
@@ -86,9 +85,8 @@ struct kv_operation {
     size_t key_bytes;
     const uint8_t *value; /* the value to store; may be empty */
     size_t value_bytes;
-    /* The next three fields are not encoded for KV_PUT and KV_DELETE, so
-     * storing flags requires KV_SET or a similar type. Unused fields must be
-     * 0. */
+    /* KV_PUT and KV_DELETE do not use the next three fields. Set any unused
+     * field to 0. */
     uint64_t flags; /* an opaque number that the client stores with the value */
     /* The expected log index of the key's last change. Used by KV_CAS,
      * KV_DELETE_CAS and KV_CHECK_INDEX. */

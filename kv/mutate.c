@@ -100,9 +100,8 @@ void kv_mutate_put_key(struct kv *kv, struct kv_pair *pair,
     kv_mutate_put(kv, pair);
 }
 
-/* A prefix may match millions of keys, so they are cut out of the tree without
- * being visited. Client sessions may have locked some of those keys.
- * kv_apply_step() releases those locks later, a few at a time. */
+/* Deletes a key, or all keys with a prefix. A prefix may match millions of
+ * keys, so they are cut out of the tree without being visited. */
 void kv_mutate_remove_keys(struct kv *kv, const struct kv_range *range)
 {
     const struct kv_span span = kv_span_of(kv->root, range);
@@ -117,6 +116,8 @@ void kv_mutate_remove_keys(struct kv *kv, const struct kv_range *range)
     if (!range->is_prefix) {
         kv_mutate_unlock(kv, pair->session, range);
     } else if (held_count > 0) {
+        /* Some of the deleted keys were locked. Leave those locks for
+         * kv_apply_step() to release, a few at a time. */
         kv_internal_range(KV_INTERNAL_SESSION, 0, &sessions);
         kv->rest.is_left = true;
         kv->rest.pairs = kv_span_of(kv->rest.before.root, &sessions.range);

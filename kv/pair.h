@@ -28,12 +28,13 @@ struct kv_item {
 };
 
 /* A key, its value and its metadata. The fields that a lookup reads are placed
- * next to the key, for cache locality.
- *
- * The oldest command format (version 1) cannot set lock_index, session or
- * flags. Those fields stay 0 until a newer command is applied. */
+ * next to the key, for cache locality. */
 struct kv_pair {
     raft_index create_index; /* log index of the entry that created the key */
+
+    /* The next three fields stay 0 as long as all commands use the oldest
+     * encoding (version 1), which has no locks or flags. */
+
     /* How many times the key has been locked, by any session. Despite its name,
      * this is not a log index. */
     uint64_t lock_index;

@@ -29,22 +29,19 @@ struct kv_session {
     /* A free-form description of the session, for clients to read. */
     const uint8_t *about;
     size_t about_bytes;
-    /* NULL for a client's session. The map also uses session records to store
-     * temporary bans on locking keys. For such a ban, this field lists the
-     * banned keys (see KV_DELAY_TEXT). */
+    /* The keys that clients may not lock until this session expires. Only the
+     * server's placeholder sessions have such a list (see KV_DELAY_TEXT). NULL
+     * for a client's session. */
     const char *delayed;
 };
 
-/* The text that marks a dummy session, which serves as a timer.
+/* Marks a placeholder session. The leader creates one when a client's session
+ * ends, to keep others from locking that client's keys for a while. See
+ * "Sessions" in docs/storage.md.
  *
- * After a client's session ends, nobody may lock its keys for a while. This
- * waiting period is called a lock-delay. It is stored as a dummy session, so
- * that it is saved in snapshots and expires like any session. Clients never
- * learn the dummy's id.
- *
- * The dummy's description (kv_session.about) holds this text and then the
- * affected keys, each followed by a NUL. Older servers display it as a session
- * named "lock-delay". */
+ * A placeholder's description is this text and then the blocked keys, each
+ * ending in a NUL. The text is stored on disk, so do not add the missing
+ * brace. */
 #define KV_DELAY_TEXT "{\"Name\":\"lock-delay\""
 
 /* Encodes a session's fixed-size settings, such as its time to live. To build
@@ -75,12 +72,9 @@ enum kv_internal_kind {
      * The client's key is appended to the record's key. The record has no
      * value. */
     KV_INTERNAL_LOCK = 'h',
-    /* A record of a session's latest write, used to detect retries. The record
-     * reuses three fields of struct kv_pair:
-     *
-     * - `flags` holds the write's sequence number.
-     * - `lock_index` holds its result.
-     * - `changed_index` holds its log index. */
+    /* A record of a session's latest write, used to detect retries. It reuses
+     * fields of struct kv_pair: the write's sequence number is in `flags`, the
+     * result code in `lock_index`, and the log index in `changed_index`. */
     KV_INTERNAL_SEQUENCE = 'n',
     /* An internal record that holds a session's settings and description.
      * kv_session_of() decodes it. */
@@ -89,14 +83,14 @@ enum kv_internal_kind {
 
 struct kv_internal_range {
     uint8_t key[KV_SESSION_KEY_BYTES];
-    /* Selects the session records to read or watch. range.key points into this
-     * same struct, so a copy of `range` must not outlive the struct. */
+    /* range.key points to the `key` array above. A copy of `range` is therefore
+     * valid only as long as that array is. */
     struct kv_range range;
 };
 
-/* Builds a key range that selects a session's internal records, for kv_read()
- * or for a watch. For example, KV_INTERNAL_LOCK selects the locks that session
- * `id` holds. An `id` of 0 stands for all sessions. */
+/* Data about sessions is stored under special keys. Builds the range of those
+ * keys for session `id`, or for all sessions if `id` is 0. `kind` selects which
+ * data, such as the session's locks. */
 void kv_internal_range(enum kv_internal_kind kind, uint64_t id,
                        struct kv_internal_range *range);
 

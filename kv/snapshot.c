@@ -71,15 +71,14 @@ static bool put_header(struct writer *w)
     return put(w, bytes, snapshot_header_bytes(of->version));
 }
 
-/* Writes one key-value pair to the snapshot.
- *
- * A snapshot that seeds a new cluster gives all clients' keys the same
- * changed_index (see kv_snapshot_rebase()). The records of sessions keep their
- * old index, because a retried write must get the same response as before. */
+/* Writes one key-value pair to the snapshot. */
 static bool put_pair(void *context, const struct kv_pair *pair)
 {
     struct writer *w = context;
     const raft_index moved_to = w->snapshot->moved_to;
+    /* A snapshot that seeds a new cluster gives clients' keys a new log index.
+     * Session data keeps its old index, which is part of the reply to a retried
+     * write. */
     const bool is_moved =
         moved_to != 0 && !kv_is_internal_key(pair->bytes, pair->key_bytes);
     uint8_t header[SNAPSHOT_PAIR_BYTES + SNAPSHOT_PAIR_V2_EXTRA_BYTES];
