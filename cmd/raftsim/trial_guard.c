@@ -20,8 +20,8 @@ bool guard_is_intact(const char *buffer, size_t capacity)
 {
     const unsigned char *const guard = (const unsigned char *)buffer + capacity;
 
-    /* Every byte after the buffer must still be GUARD_VALUE. Check the first
-     * byte directly. memcmp() then compares each byte with the next. */
+    /* Check that the first guard byte is intact, and that each guard byte
+     * equals the next. Then all of them are intact. */
     return guard[0] == GUARD_VALUE &&
            memcmp(guard, guard + 1, GUARD_BYTES - 1) == 0;
 }

@@ -12,8 +12,8 @@ static uint32_t some_ticks(struct chaos *chaos)
 
 /* ---- Servers ------------------------------------------------------------- */
 
-/* Returns true if at least one pending write would survive a crash. `torn` says
- * how many writes of each kind still reach the disk. */
+/* Returns true if any pending write survives a crash, in whole or in part.
+ * `torn` selects the writes that reach the disk before the crash. */
 static bool keeps_some(const struct sim_disk *disk,
                        const struct sim_torn_write *torn)
 {
@@ -189,11 +189,8 @@ static bool writes_config(const struct cluster_server *server)
 }
 
 /* Crashes a server that is receiving a snapshot or writing a configuration
- * entry. Random crashes would rarely hit those brief moments. The server
- * usually restarts at once, so that snapshot chunks still in flight can reach
- * it.
- *
- * If there is no such server, crashes the one at server_index. */
+ * entry, or else the server at server_index. Purely random crashes would rarely
+ * hit those brief moments. */
 static void crash_some_server(struct chaos *chaos, size_t server_index)
 {
     const struct cluster_server *servers = chaos->driver.cluster->servers;
@@ -202,6 +199,8 @@ static void crash_some_server(struct chaos *chaos, size_t server_index)
         if (servers[i].node != NULL && (is_receiving_snapshot(&servers[i]) ||
                                         writes_config(&servers[i]))) {
             chaos_crash(chaos, i);
+            /* Usually restart at once, to test how the restarted server handles
+             * snapshot chunks that are still in flight. */
             if (sim_random_chance(&chaos->random, 800)) {
                 chaos_restart(chaos, i);
             }
@@ -251,10 +250,9 @@ void chaos_fault(struct chaos *chaos)
     }
     const uint64_t kind = kinds + sim_random_below(&chaos->random, 15 - kinds);
 
-    /* Some faults need a Raft feature that this run may exclude. Kinds 3 and 4
-     * need membership changes, 5 to 8 need leadership transfers, and 9 and 10
-     * need snapshots. If the feature is excluded, inject a crash, a pause or a
-     * disk fault instead. */
+    /* The --up-to flag can turn off Raft features, such as snapshots. If the
+     * chosen fault needs a disabled feature, inject a crash, a pause or a disk
+     * fault instead. */
     if ((kind >= 3 && kind <= 4 && chaos->plan->up_to > UP_TO_MEMBERS) ||
         (kind >= 5 && kind <= 8 && chaos->plan->up_to > UP_TO_ALL) ||
         (kind >= 9 && kind <= 10 && chaos->plan->up_to > UP_TO_SNAPSHOTS)) {

@@ -54,9 +54,8 @@ struct chaos_read {
     uint64_t read_id;
     enum raft_read_level level;
     unsigned key;
-    /* The highest log index reflected in any reply to a client at the time this
-     * read was issued. The read is stale if the server answers before applying
-     * that index. */
+    /* The highest log index that clients had seen when this read began. The
+     * server must apply that index before it answers, or the read is stale. */
     raft_index issued;
     /* The number by which the linearizability checker knows this read. */
     size_t operation;
@@ -81,17 +80,17 @@ struct chaos_profile {
     bool manual_disks;
     bool manual_apply;
     bool clocks_differ;
-    /* True if the run includes network partitions. Partitions tend to drop
-     * long-delayed messages, so some runs go without them to let those messages
+    /* True if the run includes network partitions. Some runs have none, because
+     * a partition usually drops long-delayed messages before they can
      * arrive. */
     bool cuts;
     bool bootstrap_on_first_only;
     /* If true, successive membership changes resize the cluster to 1, 3, 5 and
      * 2 members, and then repeat. If false, they choose random members. */
     bool vary_cluster_size;
-    /* True if this run stress-tests leader leases, which let a leader serve
-     * reads without contacting a majority. The servers then get very different
-     * election timeouts, to provoke an election before a lease expires. */
+    /* True if this run tries to provoke stale reads from a leader that relies
+     * on a lease. Some servers then get short election timeouts, and others
+     * long ones. */
     bool leases;
 };
 
@@ -106,30 +105,27 @@ struct chaos_delayed_message {
  * chaos_fault_scripts.c. */
 enum fault_script_kind {
     FAULT_SCRIPT_NONE = 0,
-    /* Delay a follower's AppendEntries, so that they arrive while it is storing
-     * a snapshot of the same entries. */
+    /* Delay AppendEntries messages on their way to a follower. Deliver them
+     * while the follower is storing a snapshot that covers the same entries. */
     FAULT_SCRIPT_SNAPSHOT_RACE,
     /* A partitioned leader starts a membership change. */
     FAULT_SCRIPT_ISOLATED_CHANGE,
     /* Delay the message that hands leadership to a follower, until the leader
      * has given up on the transfer. */
     FAULT_SCRIPT_LATE_TRANSFER,
-    /* Cut off the leader until it is replaced. Then test whether it still
-     * serves reads on its own authority (its lease). */
+    /* Cut off the leader until a new one is elected. Then send a read to the
+     * old leader, which must not answer with stale data. */
     FAULT_SCRIPT_LEASE
 };
 
 struct chaos_fault_script {
     enum fault_script_kind kind;
     size_t leader;
-    /* The index of the other server that the faults involve, besides the
-     * leader. Depending on `kind`, it receives a snapshot, receives the
-     * leadership transfer, or replaces the leader. */
+    /* The index of a second server that the test targets, such as the follower
+     * that receives a snapshot or takes over as leader. */
     size_t other;
-    /* Some fault sequences cut off the leader, and then wait until its
-     * successor has applied this log index. In FAULT_SCRIPT_LEASE, the index is
-     * that of a write sent to the successor. In FAULT_SCRIPT_ISOLATED_CHANGE,
-     * it is that of the old leader's uncommitted configuration. */
+    /* A log index to wait for. After the old leader is cut off, the test
+     * continues once a new leader has applied its log this far. */
     raft_index index;
     bool leader_is_muted; /* True once the leader's outgoing links are cut. */
     /* True once the leader has been made to take a snapshot, which it will send
@@ -235,17 +231,16 @@ void chaos_change_membership(struct chaos *chaos);
  * the server rejects the change. */
 bool chaos_change_membership_at(struct chaos *chaos, size_t server_index);
 
-/* Performs one step of snapshotting on a random server. The server either takes
- * a new snapshot, or makes an already written one durable. */
+/* Picks a random server, and either has it take a snapshot or lets its pending
+ * snapshot reach the disk. */
 void chaos_snapshot(struct chaos *chaos);
 
 /* Called by the simulated cluster when a membership change ends. Counts the
  * outcome in the run's statistics. */
 void chaos_on_change_ended(void *self, size_t server_index, uint64_t change_id,
                            enum raft_change_outcome outcome);
-/* Returns true if the given servers form a majority. During a membership
- * change, several configurations can be in use at once, and the result must
- * hold for each. */
+/* Returns true if `servers` form a majority in every configuration that is in
+ * use. There can be several during a membership change. */
 bool chaos_is_quorum(const struct chaos *chaos, driver_server_set servers);
 /* Returns true if the leader has a membership change in progress. */
 bool chaos_is_changing(const struct chaos *chaos, size_t leader);
@@ -294,8 +289,8 @@ bool chaos_step_fault_script(struct chaos *chaos);
 bool chaos_is_held(const struct chaos *chaos,
                    const struct raft_message *message);
 
-/* Returns the number of messages in flight for which chaos_is_held() is
- * true. */
+/* Returns the number of messages in flight that the simulation is holding back
+ * to provoke a race. */
 size_t chaos_count_held(const struct chaos *chaos);
 
 /* Advances time by one tick for all servers, and ends the crashes, pauses and

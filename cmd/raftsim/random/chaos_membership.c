@@ -143,12 +143,9 @@ static bool has_majority(const struct raft_config *config,
     return voters == 0 || present > voters / 2;
 }
 
-/* `servers` is a group that is meant to form a majority by itself. Returns true
- * if it might stop being one when the non-voting members (learners) become
- * voters.
- *
- * The test is cautious. It returns true whenever `config` has a learner, unless
- * the group includes every member. */
+/* Returns true if `config` has a learner (a non-voting member), and some member
+ * is missing from `servers`. Promoting the learner to a voter might then cost
+ * `servers` their majority. */
 static bool has_learners_to_come(const struct raft_config *config,
                                  driver_server_set servers)
 {
@@ -200,10 +197,8 @@ bool chaos_is_member_of(const struct chaos *chaos, size_t leader,
 }
 
 /* Returns true if a removed server could keep deposing leaders by requesting
- * votes (section 6). There are two defenses, and either is enough:
- * - PreVote.
- * - Ignoring vote requests while a leader is active. This takes two options:
- *   `stickiness` for followers, and check_quorum for the leader. */
+ * votes (section 6). PreVote prevents that. So does the combination of the
+ * options `stickiness` and `check_quorum`. */
 bool chaos_may_be_disrupted(const struct chaos *chaos)
 {
     const struct raft_options *options = &chaos->settings.options;

@@ -45,11 +45,9 @@ static struct raft_options draw_options(struct sim_random *random)
         options.lease = options.stickiness && coin(random);
         draw_limits(random, &options);
         if (!options.no_op) {
-            /* Remove the limit on uncommitted bytes, because it could block the
-             * cluster forever. Without the no-op entry, a new leader needs a
-             * client write to commit entries from earlier terms. But if those
-             * old entries already fill the limit, the leader rejects every
-             * write. */
+            /* New leaders append no no-op entry in this run, so they need a
+             * client write to commit older entries. A limit on uncommitted
+             * bytes could reject that write forever, so remove the limit. */
             options.max_uncommitted_bytes = 0;
         }
         return options;
@@ -88,8 +86,8 @@ static void draw_members(struct chaos *chaos)
         coin(random) ? 0 : 1 + (uint32_t)sim_random_below(random, max_rounds);
 }
 
-/* Gives one simulation in ten frequent membership changes, in which the
- * cluster's size cycles through 1, 3, 5 and 2. */
+/* Decides whether this run keeps resizing the cluster, to 1, 3, 5 and 2 members
+ * in turn. The chance is one in ten. */
 static void draw_size_cycle(struct chaos *chaos)
 {
     struct chaos_profile *p = &chaos->profile;
@@ -115,16 +113,15 @@ struct cluster_timeouts chaos_choose_timeouts(struct chaos *chaos)
     return (struct cluster_timeouts){min, 2 * min};
 }
 
-/* Decides whether this run stress-tests leader leases. If leases are enabled,
- * the chance is one in four. In such a run, each server gets its own election
- * timeout range, which changes at every restart.
- *
- * Use only chaos->lease_random here. Drawing from the main generator would
- * change what every seed does, and docs/mutants.md cites specific seeds. */
+/* Decides whether this run tries to provoke stale reads from a leader that
+ * relies on a lease. If so, adjusts the settings to make stale reads more
+ * likely. */
 static void draw_leases(struct chaos *chaos)
 {
     struct cluster_settings *s = &chaos->settings;
 
+    /* Use a separate random generator for leases. Extra draws from the main one
+     * would change the runs whose seeds docs/mutants.md cites. */
     chaos->lease_random.state = ~chaos->plan->seed;
     s->options.max_promise_ticks = 0;
     chaos->profile.leases =
@@ -134,9 +131,8 @@ static void draw_leases(struct chaos *chaos)
     }
     s->options.max_promise_ticks =
         5 + (uint32_t)sim_random_below(&chaos->lease_random, 10);
-    /* A stale read needs an old leader that stays in office after a new one is
-     * elected. CheckQuorum would make that leader step down, so turn it off
-     * three times out of four. */
+    /* Usually turn CheckQuorum off, so that a partitioned leader stays in
+     * office. The test can then see whether that leader serves stale reads. */
     s->options.check_quorum =
         s->options.check_quorum && sim_random_chance(&chaos->lease_random, 250);
     s->election_ticks_max = 2 * LONGEST_MIN_TIMEOUT;

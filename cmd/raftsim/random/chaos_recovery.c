@@ -269,9 +269,9 @@ static driver_server_set draw_majority(struct chaos *chaos)
     return members;
 }
 
-/* Keeps a server outside the majority `members` from helping that majority
- * recover. Either crashes the server, or cuts its links to and from
- * `members`. */
+/* Stops a server from talking to the servers in `members`, so that they must
+ * recover without its help. Either crashes the server or cuts its links to
+ * them. */
 static void shut_out(struct chaos *chaos, size_t server_index,
                      driver_server_set members)
 {
@@ -385,14 +385,13 @@ static void try_slow_disks(struct chaos *chaos, driver_server_set all)
     const int leader = chaos_leader(chaos, all);
     const driver_server_set others = leader < 0 ? 0 : all & ~(1u << leader);
 
+    /* Runs that test leader leases cannot use slow disks: some of their
+     * election timeouts are far shorter than the disk delays. */
     if (!chaos->settings.options.pre_vote || chaos->profile.leases ||
         !chaos_is_quorum(chaos, others)) {
-        /* Skip this test of slow disks if an election might rightly fail:
-         * - Without PreVote, candidates keep starting new terms before any vote
-         *   is saved.
-         * - Runs that stress-test leases have election timeouts far shorter
-         *   than the disk delays.
-         * - The servers left after the leader's crash may not be a majority. */
+        /* Skip the test, because even correct Raft might fail to elect a leader
+         * here. For example, the servers that survive the crash may not be a
+         * majority. */
         return;
     }
     driver_mark(&chaos->driver, "the leader crashes while disks are slow");
@@ -469,9 +468,9 @@ void chaos_recover_and_verify(struct chaos *chaos)
         }
     }
     if (checker_violation(chaos->driver.cluster->checker) != NULL) {
-        /* Safety was violated at some point in the run. If the cluster also
-         * failed to recover, that is probably just a symptom. Clear that
-         * failure, because chaos_fail() keeps only the first one. */
+        /* Report the safety violation instead of any failure recorded earlier,
+         * which is probably just a symptom. Reset the verdict first, because
+         * chaos_fail() never overwrites one. */
         chaos->verdict.problem = CHAOS_NO_FAILURE;
         chaos_fail(chaos, CHAOS_SAFETY_VIOLATION, "%s",
                    checker_violation(chaos->driver.cluster->checker));

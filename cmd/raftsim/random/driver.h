@@ -79,13 +79,9 @@ void driver_cut(struct driver *driver, driver_server_set from,
 void driver_heal(struct driver *driver);
 void driver_heal_link(struct driver *driver, size_t from, size_t to);
 
-/* The functions below control when a server's disk writes complete, and when it
- * applies committed entries.
- *
- * After driver_disk_manual(), writes complete only when driver_persist() is
- * called. After driver_apply_manual(), the server applies at most one batch of
- * entries per input; further batches need driver_apply(). */
+/* Makes the server's disk writes complete immediately. */
 void driver_disk_immediate(struct driver *driver, size_t server_index);
+/* Makes the server's disk writes wait until driver_persist() is called. */
 void driver_disk_manual(struct driver *driver, size_t server_index);
 void driver_snapshots_manual(struct driver *driver, size_t server_index);
 void driver_disk_slow(struct driver *driver, size_t server_index,
@@ -93,6 +89,8 @@ void driver_disk_slow(struct driver *driver, size_t server_index,
 void driver_disk_fails(struct driver *driver, size_t server_index);
 void driver_persist(struct driver *driver, size_t server_index, size_t count);
 void driver_apply_immediate(struct driver *driver, size_t server_index);
+/* Makes the server apply at most one batch of committed entries at a time. Call
+ * driver_apply() to apply the next batch. */
 void driver_apply_manual(struct driver *driver, size_t server_index);
 void driver_apply(struct driver *driver, size_t server_index);
 

@@ -87,9 +87,9 @@ static void write_shrunk(FILE *out, const struct shrink *shrink)
             shrink_property(shrink));
     shrink_write(shrink, out);
     if (cluster_plugin != NULL) {
-        /* The failure may need the user's own state machine, which plain
-         * raftsim and the web UI lack. Put the failure message in the scenario,
-         * so that they can at least display it. */
+        /* This run tested a user's own state machine, so the failure may not
+         * recur when the scenario is replayed without it. Add the failure
+         * message to the scenario as text. */
         fprintf(out,
                 "say When this scenario was recorded, your program found: %s\n",
                 shrink_failure(shrink));

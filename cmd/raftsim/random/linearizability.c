@@ -1,22 +1,13 @@
 /* SPDX-License-Identifier: MIT
  *
  * linearizability.c - checks a history of reads and writes for linearizability,
- * one key at a time. The method is from Gibbons and Korach, "Testing Shared
- * Memories" (1997). It requires that no value is written twice.
+ * one key at a time. No value may be written twice.
  *
- * The idea is to work out when the key must have held each value. That time
- * interval is the value's "zone". It follows from the write of the value and
- * the reads that returned it. There are two cases:
+ * The check works out when the key must have held each value. It fails if the
+ * key would have to hold two values at once, or if a read returned a value not
+ * yet written.
  *
- * - Suppose that the write ended at time 3, and a read began at time 8. Then
- *   the key held the value throughout, from 3 to 8. This is called a "forward"
- *   zone.
- * - Suppose instead that all the operations were in progress together, from 3
- *   to 8. Then the key held the value for at least one instant of that zone.
- *
- * A key holds one value at a time. So the history is linearizable unless two
- * forward zones overlap, a zone lies inside a forward zone, or a read returned
- * before its write began. */
+ * The method is from Gibbons and Korach, "Testing Shared Memories" (1997). */
 #include "cmd/raftsim/random/linearizability.h"
 
 #include <stdio.h>
@@ -119,20 +110,15 @@ size_t history_completed_count(const struct history *history)
     return completed;
 }
 
-/* ---- Zones: the time intervals in which a key held its values ------------ */
+/* ---- Functions that work out when a key held each value ------------------ */
 
-/* The time interval in which a key must have held `value`. Consider the write
- * of the value, and all reads that returned it. first_end is their earliest end
- * time, and last_begin is their latest start time. The zone lies between these
- * two times.
- *
- * If first_end < last_begin, the key held the value throughout the zone.
- * Otherwise the operations all overlap, and one instant in the zone is
- * enough. */
+/* A zone is a time interval during which a key must have held `value`, at least
+ * for an instant. Its bounds come from the operations that wrote or read the
+ * value. */
 struct zone {
     uint64_t value;
-    uint64_t first_end;
-    uint64_t last_begin;
+    uint64_t first_end;  /* earliest end of a write or read of the value */
+    uint64_t last_begin; /* latest start of a write or read of the value */
 };
 
 static int compare(uint64_t a, uint64_t b)
@@ -175,9 +161,9 @@ static size_t drop_unanswered(struct history *history)
     return kept;
 }
 
-/* Checks that `reads` could have got their value from `write`. The write must
- * exist, must not have been rejected, and must have begun before each read
- * ended. Returns a description of the violation, or NULL if there is none. */
+/* Checks that `reads` could have got their value from `write`, which is NULL if
+ * nobody wrote that value. Returns a description of the violation, or NULL if
+ * there is none. */
 static const char *check_reads(const struct history_operation *write,
                                const struct history_operation *reads,
                                size_t count)
@@ -216,6 +202,9 @@ static struct zone zone_of(const struct history_operation *write,
 
 /* ---- Conflicting zones --------------------------------------------------- */
 
+/* Returns true if the key must have held the value for the whole interval. For
+ * example, a write ended at time 3, and a read that began at time 8 still saw
+ * its value. */
 static bool is_forward(const struct zone *zone)
 {
     return zone->first_end < zone->last_begin;
@@ -236,16 +225,9 @@ static int by_left(const void *left, const void *right)
     return compare(left_of(left), left_of(right));
 }
 
-/* Looks for proof that a key held two values at once. Each value has a zone:
- * the time interval in which its write and reads place it. Returns one of two
- * conflicting zones and stores the other in *other, or returns NULL.
- *
- * A zone is "forward" if one of its operations ended before another began. The
- * key then held the value throughout the zone, rather than for just an instant.
- * So forward zones must not overlap, and no zone may lie inside one.
- *
- * The loop visits the zones by start time. The forward zones seen so far do not
- * overlap, so only the last one can reach the current zone. */
+/* Looks for two time intervals in `zones` that would force a key to hold two
+ * values at once. Returns one and stores the other in *other, or returns NULL
+ * if there is no conflict. */
 static const struct zone *find_conflict(struct zone *zones, size_t count,
                                         const struct zone **other)
 {
@@ -257,11 +239,16 @@ static const struct zone *find_conflict(struct zone *zones, size_t count,
         const uint64_t reached =
             is_forward(zone) ? left_of(zone) : right_of(zone);
 
+        /* The key held one value throughout the interval `last`. Another
+         * interval conflicts if it needs any of that time for a different
+         * value. */
         if (last != NULL && reached < right_of(last)) {
             *other = last;
             return zone;
         }
         if (is_forward(zone)) {
+            /* Only this interval can conflict with the remaining ones, because
+             * they are sorted by start time. */
             last = zone;
         }
     }
@@ -289,13 +276,10 @@ static size_t same_value_count(const struct history_operation *operations,
     return same;
 }
 
-/* Works out when the key must have held one value, and adds that time interval
- * to check->zones. `operations` holds the write of the value and the reads that
- * returned it. Returns false if the reads are impossible, for example because
- * the value was never written.
- *
- * An unanswered write that nobody read needs no special case. Its end time is
- * infinite, so it can take effect after all other operations. */
+/* Takes the operations that wrote or read the same value, and works out when
+ * the key held that value. Adds that time interval to check->zones. Returns
+ * false if a read is impossible, for example because the value was never
+ * written. */
 static bool add_zone(struct check *check,
                      const struct history_operation *operations, size_t count)
 {
@@ -322,6 +306,8 @@ static bool add_zone(struct check *check,
         }
     }
     if (write->outcome != HISTORY_REFUSED) {
+        /* A write that got no reply counts as never ending. If nobody read its
+         * value, it cannot cause a conflict. */
         check->zones[check->zone_count++] = zone_of(write, reads, read_count);
     }
     return true;

@@ -102,8 +102,8 @@ static void print_failure_file(const struct progress *p,
     const struct failure_file *file = &report->file;
 
     if (file->path[0] == '\0') {
-        /* There is no scenario file to tell the user about. The process that
-         * ran the simulation crashed before it could write one. */
+        /* The simulation's process crashed before it could save the failed run
+         * to a file, so there is no file name to print. */
         return;
     }
     if (file->error != 0) {

@@ -15,18 +15,23 @@ struct random_search {
      * on) that the servers process. */
     uint32_t inputs;
     uint32_t jobs; /* number of worker processes; 0 means one per CPU */
-    /* Limits which Raft features are simulated. Holds an enum chaos_level, such
-     * as UP_TO_SNAPSHOTS. */
+    /* Selects the Raft features to simulate (enum chaos_level). For example,
+     * UP_TO_SNAPSHOTS means only elections, log replication and snapshots. */
     uint32_t up_to;
     /* The directory in which the scenarios of failed runs are saved. */
     const char *directory;
 };
 
-/* A randomized test with at least this many runs, and this many inputs per run,
- * fails if its coverage is incomplete. Every kind of fault must occur, and each
- * condition in raft/rules.h must be seen both true and false. Tests of only
- * some Raft features (--up-to) are exempt. */
-enum { RANDOM_COVERAGE_MIN_RUNS = 1000, RANDOM_COVERAGE_MIN_INPUTS = 2000 };
+/* A large enough randomized test also checks its own coverage, unless --up-to
+ * limits it. Every kind of fault must occur, and each condition in raft/rules.h
+ * must be seen both true and false. */
+enum {
+    /* The fewest runs for which coverage is checked. */
+    RANDOM_COVERAGE_MIN_RUNS = 1000,
+    /* The fewest messages, ticks and requests per run for which coverage is
+     * checked. */
+    RANDOM_COVERAGE_MIN_INPUTS = 2000
+};
 
 /* Executes one random run per seed, until a run fails or the user presses
  * Ctrl-C. A failed run is minimized and saved as a scenario file. Prints totals

@@ -13,12 +13,12 @@
 
 /* ---- Testing whether a shortened scenario still fails -------------------- */
 
-/* Copies the part of an error message that identifies the failed check into
- * `property`. Normally that is the label before ": ", such as "Fig3:ES" for
- * Election Safety. For a failed assertion, it is the whole message without the
- * source location. */
+/* Extracts the name of the failed check from the error message `failure`, and
+ * stores it in `property`. An example is "Fig3:ES" for Election Safety. */
 static void name_property(const char *failure, char *property)
 {
+    /* A failed assertion begins with "core: ". Its name is the whole message,
+     * without the source location. */
     const bool is_core = strncmp(failure, "core: ", 6) == 0;
     const char *end = strstr(failure, is_core ? " (raft/" : ": ");
     const size_t length =
@@ -38,10 +38,9 @@ void shrink_begin_candidate(struct shrink *shrink)
     }
 }
 
-/* Replays a trial version of the scenario (shrink->candidate), to see whether
- * it still fails. Drops each command that can no longer run, such as the
- * delivery of a message that was never sent. If a command fails, drops all
- * commands after it. */
+/* Replays shrink->candidate, a simplified copy of a failing scenario. If the
+ * copy still fails in the same way, saves it as shrink->best and returns
+ * true. */
 bool shrink_try(struct shrink *shrink)
 {
     const struct scenario scenario = {.name = shrink->scenario->name,
@@ -56,6 +55,8 @@ bool shrink_try(struct shrink *shrink)
     for (size_t i = 0; result != PLAYER_FAILED && i < scenario.event_count;
          i++) {
         result = player_step(player, &error);
+        /* Leave out commands that have become impossible, such as delivering a
+         * message that was never sent. */
         if (result != PLAYER_INVALID) {
             shrink->candidate[kept++] = shrink->candidate[i];
         }
@@ -137,9 +138,9 @@ static void remove_kinds(struct shrink *shrink, size_t words)
             first = shrink->omitted[k] ? k : first;
             count += shrink->omitted[k] ? 1 : 0;
         }
-        /* See whether the scenario still fails without any event of this kind.
-         * Try each kind only once, at its first event. Skip kinds with few
-         * events, because a later pass removes events one by one anyway. */
+        /* Try to remove this group of similar events only once, when the loop
+         * reaches its first member. Skip small groups, because single events
+         * are removed later anyway. */
         if (first == i && count > 4) {
             (void)try_without_omitted(shrink);
         }
@@ -253,9 +254,9 @@ void shrink_write(const struct shrink *shrink, FILE *out)
     struct scenario_error error;
 
     for (size_t i = 0; i < shrink->best_count; i++) {
-        /* When a user's own state machine is tested (cluster_plugin), its
-         * client writes are generated on the fly. Run the event, so that those
-         * writes get printed to `out` too. */
+        /* A test of a user's own state machine generates its writes while the
+         * scenario runs. Run each command here, so that the test can describe
+         * those writes in `out`. */
         if (cluster_plugin != NULL) {
             cluster_plugin->scenario_out = out;
             (void)player_step(player, &error);

@@ -82,12 +82,9 @@ static bool *find_elections(const struct shrink *shrink)
     return started_election;
 }
 
-/* Replaces each `tick` command that starts an election with `timeout`. The
- * ticks that led up to the election can then be removed, which shortens the
- * scenario.
- *
- * The scenario must still reproduce its bug. If replacing all commands at once
- * loses the bug, they are tried one at a time. */
+/* Makes a failing scenario start its elections with explicit `timeout`
+ * commands, instead of by letting time pass. The clock ticks before each
+ * election can then be removed. */
 void shrink_prepare(struct shrink *shrink)
 {
     const size_t count = shrink->best_count;
@@ -100,6 +97,8 @@ void shrink_prepare(struct shrink *shrink)
         }
     }
     if (!shrink_try(shrink)) {
+        /* Converting all elections at once made the failure disappear. Convert
+         * them one at a time instead. */
         for (size_t i = count; i-- > 0 && shrink->best_count == count;) {
             if (started_election[i] && shrink->events_left > 0) {
                 convert_to_timeout(edit_candidate(shrink, i));

@@ -64,12 +64,8 @@ static struct server_state_entry capture_entry(struct recording *recording,
     return to;
 }
 
-/* Records a server's log in *to. `before` is the previous record of that
- * server, or NULL.
- *
- * To save memory, new entries are appended to the array in `before` where
- * possible, instead of to a copy. The older record stays valid, because it
- * keeps its own entry count. */
+/* Copies a server's log into *to. `before` is the previous copy of that
+ * server's state, or NULL. */
 static void capture_log(struct recording *recording, struct server_state *to,
                         const struct server_state *before,
                         bool log_only_appended,
@@ -81,6 +77,9 @@ static void capture_log(struct recording *recording, struct server_state *to,
             : unchanged_prefix_length(to, before, log_only_appended, server);
 
     if (before != NULL && same == before->entry_count) {
+        /* No old entry has changed, so share the array to save memory.
+         * Appending to it is safe, because `before` keeps its own entry
+         * count. */
         to->entries = before->entries;
         to->entry_capacity = before->entry_capacity;
     } else if (before != NULL && same == to->entry_count) {
@@ -209,9 +208,9 @@ static bool is_held(const struct cluster_state *now,
            (now->links[i].from != m->from || now->links[i].to != m->to)) {
         i++;
     }
-    /* now->links lists the faulty links, which either delay messages (held) or
-     * drop them (cut). This message is still in flight, so its link cannot be a
-     * cut one. */
+    /* Return true if the message's link is among the faulty ones. A faulty link
+     * with a message still on it must be delaying messages rather than dropping
+     * them. */
     return i < now->link_count;
 }
 

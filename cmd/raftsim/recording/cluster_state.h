@@ -37,10 +37,9 @@ struct cluster_state_link {
 struct cluster_state {
     size_t event_count; /* the number of scenario events played so far */
     uint64_t time;      /* simulated time, in ticks */
-    /* Shows how far the latest client write has got. It refers to the write's
-     * result, or to its proposal if there is no result yet. The value is an
-     * index into recording->sim_events plus 1, or 0 if there has been no
-     * write. */
+    /* The latest news about the last client write: its result, or else its
+     * proposal. This is a position in recording->sim_events, counted from 1, or
+     * 0 if there has been no write. */
     size_t client;
     size_t server_count;
     struct server_state *servers;
@@ -70,12 +69,12 @@ struct cluster_state cluster_state_capture(struct recording *recording,
 void cluster_state_find_messages(struct recording *recording,
                                  struct cluster_state *now, uint64_t since);
 
-/* Returns a copy of one server's current state.
- * - `before` is the previous copy, or NULL.
- * - `log_only_appended` promises that the log still has every entry in
- *   `before`.
- * - `started` is false until the cluster first starts. A stopped server is then
- *   recorded as "not started" instead of "down". */
+/* Returns a copy of one server's current state. `before` is the previous copy,
+ * or NULL.
+ *
+ * Set `log_only_appended` if no entry in `before` has changed, to skip
+ * comparing the logs. If `started` is false, a server that is not running is
+ * shown as "not started" instead of "down". */
 struct server_state cluster_state_capture_server(
     struct recording *recording, const struct server_state *before,
     bool log_only_appended, const struct cluster_server *server, bool started);

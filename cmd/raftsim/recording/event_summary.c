@@ -102,9 +102,9 @@ static bool strings_equal(const char *a, const char *b)
     return a == b || (a != NULL && b != NULL && strcmp(a, b) == 0);
 }
 
-/* Adds to the summary that a server has checked a rule of the paper, such as
- * whether to grant a vote. Servers that report exactly the same result for a
- * rule share one item. */
+/* Adds the outcome of a Raft rule, such as "vote granted", to the list shown to
+ * the user. If the same outcome is already listed, only adds the server to
+ * it. */
 static void add_rule(struct event_summary *event_summary,
                      const struct event_summary_rule *new)
 {
@@ -120,9 +120,9 @@ static void add_rule(struct event_summary *event_summary,
     event_summary->rules[event_summary->rule_count++] = *new;
 }
 
-/* Adds to the summary the rules of the paper that a server checked while
- * handling one message, tick or request. Skips uninteresting rules, and any
- * rule that the scenario has turned off. */
+/* Collects the Raft rules that explain how a server reacted to one message,
+ * tick or request. Adds them to `event_summary` for display, except for a rule
+ * that the scenario has disabled. */
 static void add_rules(struct event_summary *event_summary,
                       struct recording *recording, const struct sim_event *step)
 {

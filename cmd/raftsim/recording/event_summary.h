@@ -12,11 +12,11 @@
 
 struct event_summary_rule {
     enum raft_rule rule;
-    /* True if the server found the condition of `rule` true, and so took the
-     * rule's action. */
+    /* Raft's rules have the form "if X, do Y". This field is true if X held, so
+     * that the server did Y. */
     bool taken;
-    /* A sentence that explains why the Raft rule did or did not apply, or NULL.
-     * For example: "rejected: S4 has no entry 2." */
+    /* A sentence that explains the server's decision with concrete values, or
+     * NULL. For example: "rejected: S4 has no entry 2." */
     const char *values;
     server_set servers;
 };

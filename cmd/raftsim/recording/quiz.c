@@ -48,14 +48,16 @@ static void add_values(struct recording *recording, struct question *question)
     }
 }
 
-/* Completes a quiz question's choices with wrong numbers near the correct
- * answer, `right`. The number right + 1 is offered first, because it is a
- * common mistake. The range varies between questions, so that the correct
- * choice is not always in the same position. */
+/* Fills a quiz question's remaining choices with wrong numbers near the correct
+ * answer, `right`. */
 static void add_numbers(struct recording *recording, struct question *question,
                         uint64_t right)
 {
+    /* Vary how many choices are smaller than the correct one, so that its
+     * position does not give it away. */
     const uint64_t less = 1 + question->revealed_at % 2;
+    /* Add right + 1 before the choices fill up, because it is a common
+     * mistake. */
     uint64_t number = right + 1;
     char text[24];
 
@@ -69,14 +71,15 @@ static void add_numbers(struct recording *recording, struct question *question,
 static void add_texts(struct recording *recording, struct question *question,
                       const char *field)
 {
+    /* Each row names what a quiz question asks about, and then lists three
+     * possible answers. */
     static const char *const possible[][4] = {
         {"role", "follower", "leader", "candidate"},
         {"read", "1", "pending", "refused"},
         {"key", "none", "1", "2"},
         {"log", "none", "1", "1,1"},
-        /* Each row is a field name's prefix, followed by three choices. The
-         * empty prefix matches all remaining fields, such as "vote", and offers
-         * server names. */
+        /* The default row, which matches any other question. Those ask for a
+         * server's name, such as whom S2 voted for. */
         {"", "none", "S1", "S2"}};
     const char *const *row = possible[0];
 
@@ -142,9 +145,8 @@ static void complete_question(struct recording *recording,
         strcpy(right, "none");
     }
     if (question->answer_count > 2) {
-        /* A question has at most four choices. Keep only two of the existing
-         * ones, to leave room below for the correct answer and one more wrong
-         * answer. */
+        /* A question has at most four choices. Keep two of those collected so
+         * far, to leave room for the correct answer and another wrong one. */
         question->answer_count = 2;
     }
     const char *const field = strchr(what, '.') + 1;

@@ -34,8 +34,8 @@ struct question {
     /* The number of the event after which the question is asked, or 0 if it is
      * asked before the first event. */
     size_t asked;
-    /* When to show the answer: after this many events of the scenario have been
-     * played. The `expect` line that checks the answer comes next. */
+    /* The answer is shown after this many events of the scenario have been
+     * played. */
     size_t revealed_at;
     /* The server and field that the question is about, such as "S2.vote". */
     const char *what;
@@ -57,11 +57,8 @@ struct question {
 };
 
 /* Builds the quiz questions as a scenario is played. Call it before playing
- * each line.
- *
- * A "Predict:" line starts a question, and the next `expect` line supplies the
- * answer. If that line is missing, sets recording->has_open_question, because
- * the user may still add the line. */
+ * each line. A line that says "Predict:" starts a question, and the next
+ * `expect` line supplies the answer. */
 void quiz_scan(struct recording *recording);
 
 /* Generates the English text for a quiz question: its prompt, its solution and
@@ -77,8 +74,8 @@ char quiz_answer_key(const struct question *question, size_t answer);
 /* Returns true if the scenario asks a question right after the given event. */
 bool quiz_is_asked_at(const struct recording *recording, size_t event);
 
-/* Returns true if a quiz solution should be shown after this scenario event.
- * Only questions that the user has answered count. */
+/* Returns true if event number `event` reveals the solution to a quiz question
+ * that the user has answered. */
 bool quiz_is_revealed_at(const struct recording *recording, size_t event);
 
 #endif

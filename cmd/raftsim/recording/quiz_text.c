@@ -58,8 +58,8 @@ static const struct {
     const char *field;
     const char *answer;
     const char *says;
-    /* The sentence to show when this answer is the correct one. NULL selects
-     * the usual sentence for the field. */
+    /* The sentence that announces the solution if `answer` is correct. If NULL,
+     * the general sentence in fields[] is used. */
     const char *solution_text;
 } answers[] = {
     {"role", "leader", "a leader", NULL},
@@ -93,11 +93,9 @@ static bool is_field(const char *what, const char *field)
            strncmp(dot, field, strlen(field)) == 0;
 }
 
-/* Returns the sentence template `text` with its placeholders filled in. `what`
- * is the subject of the quiz question. If it is "S1.match[S2]", then:
- *   @  becomes "S1"
- *   #  becomes "S2"
- *   *  becomes `answer` */
+/* Returns `text` with its placeholders filled in. A '*' is replaced by
+ * `answer`. The others come from `what`: for "S1.match[S2]", '@' becomes "S1"
+ * and '#' becomes "S2". */
 static const char *fill_template(struct recording *recording, const char *text,
                                  const char *what, const char *answer)
 {

@@ -172,8 +172,8 @@ static bool is_spontaneous(const struct sim_event *step)
         const enum raft_rule rule = step->rules[i].rule;
 
         if (rule == ALL_2) {
-            /* A server compares terms (rule ALL_2) only when it receives a
-             * message. So this input was not a timeout or a client request. */
+            /* The server compared its term with a sender's term (rule ALL_2),
+             * so it was handling a message. */
             return false;
         }
         if (step->rules[i].taken &&
@@ -463,8 +463,8 @@ void recording_advance(struct recording *recording, uint64_t ticks)
              * any commentary or headings after it. */
             line--;
         }
-        /* The caller may have edited the scenario, say from `run 5` to `run 8`,
-         * and parsed it again. Point to the newly parsed command. */
+        /* Refresh the pointer to the `run` command, because the caller may have
+         * edited the scenario and parsed it again. */
         last->event = line;
         recording->result =
             player_extend_run(recording->player, ticks, &recording->error);

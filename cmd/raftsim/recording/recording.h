@@ -99,17 +99,17 @@ struct recording {
     size_t sim_event_capacity;
     size_t message_capacity;
     size_t leader_change_capacity;
-    /* Where the latest client write last appears in sim_events: its result if
-     * that is known, and otherwise its proposal. The value is the array index
-     * plus 1, or 0 if there has been no write. */
+    /* The latest news about the last client write: its result, or else its
+     * proposal. This is a position in sim_events, counted from 1, or 0 if there
+     * has been no write. */
     size_t client;
     /* The most recent scenario line that sent client writes. */
     struct scenario_event put;
     /* The term that each server currently leads, or 0 if the server is not a
      * leader. */
     raft_term leader_terms[CLUSTER_MAX_SERVERS];
-    /* A scenario can ask the user to predict a value. This points to the later
-     * line that checks the value, such as `expect S1.commit=2`. */
+    /* The scenario line that holds the answer to the current quiz question,
+     * such as `expect S1.commit=2`. */
     const struct scenario_event *awaited_expect;
     /* True if the last quiz question has no correct answer yet, because no
      * `expect` line follows it so far. */

@@ -246,10 +246,8 @@ static void explain_rule(const struct step_view *step_view, enum raft_rule rule,
     }
 }
 
-/* Most of Raft's rules have the form "if X, do Y". When X is false, usually
- * nothing happens, so there is nothing to show the user. For the rules listed
- * here, a false X means that the server refused something, such as a vote or a
- * commit. */
+/* Returns true if a Raft rule made the server act, or refuse something such as
+ * a vote. For the rules named below, not acting is a refusal. */
 bool rule_is_worth_showing(const struct raft_rule_event *event)
 {
     const enum raft_rule rule = event->rule;

@@ -8,9 +8,8 @@
 
 #include "cmd/raftsim/recording/recording.h"
 
-/* Returns true if the user should be told that a server checked one of Raft's
- * rules. A rule that took effect is always shown. Otherwise, the rule is shown
- * only if the server refused something, such as a vote. */
+/* Returns true if a Raft rule had an outcome that the user should see. That
+ * means the server either acted, or refused something such as a vote. */
 bool rule_is_worth_showing(const struct raft_rule_event *event);
 
 /* Returns true for a Raft rule that servers follow so often that explaining it

@@ -122,12 +122,9 @@ static size_t print_wrapped(FILE *out, size_t column, const char *text)
     return column;
 }
 
-/* Groups servers for printing. Each element of event_summary->rules names a
- * Raft rule and says whether it took effect. Returns the servers of all
- * elements that agree with element `i` on both.
- *
- * Only a group's first element yields the servers, so that each group is
- * printed once. Later elements yield the empty set. */
+/* Returns all servers that had the same outcome for the Raft rule in
+ * event_summary->rules[i]. Returns the empty set if that rule and outcome
+ * already appear earlier, so that they are printed only once. */
 static server_set servers_of(const struct event_summary *event_summary,
                              size_t i)
 {
@@ -146,9 +143,9 @@ static server_set servers_of(const struct event_summary *event_summary,
     return servers;
 }
 
-/* Prints which of Raft's rules each server checked. For example, "S1,S2
- * Fig2:AE.4" means that S1 and S2 followed step 4 of AppendEntries in Figure 2.
- * A trailing '-' marks a rule whose "if" condition was false. */
+/* Prints the Raft rules that each server evaluated, as in "S1,S2 Fig2:AE.4"
+ * (Figure 2, AppendEntries, step 4). A trailing '-' means that the rule's
+ * condition was false. */
 static void print_rule_tags(FILE *out,
                             const struct event_summary *event_summary)
 {

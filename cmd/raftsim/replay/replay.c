@@ -15,9 +15,9 @@
 #include "cmd/raftsim/cluster/sim_memory.h"
 
 #define NEVER UINT64_MAX
-/* Events are replayed in timestamp order, but servers' clocks can disagree. A
- * message may then seem to arrive before it was sent. Setting this top bit in
- * the arrival's timestamp postpones the arrival until the send is replayed. */
+/* Marks a message that seems to arrive before it was sent, because clocks
+ * disagree. This bit makes the arrival's timestamp huge, so the send is
+ * replayed first. */
 #define WAITS_FOR_SENDER (1ull << 63)
 
 /* The earliest event in one server's trace that has not been replayed yet. */
@@ -52,12 +52,8 @@ static void peek_next_event(struct next_event *next, struct traced_server *t)
     next->sent_us = receives ? t->record.sent_us : 0;
 }
 
-/* Returns the server whose next event should be replayed first. Sets *time_us
- * to that event's time, or to NEVER if no event is left.
- *
- * The earliest event goes first, except that a message is not received before
- * it is sent. If a clock was set back, every server may seem to be waiting for
- * an unsent message. The earliest event then goes first anyway. */
+/* Returns the server with the earliest event that is left to replay. Sets
+ * *time_us to that event's time, or to NEVER if no event is left. */
 static size_t choose_next_server(const struct replay *replay,
                                  const struct next_event next[],
                                  uint64_t *time_us)
@@ -68,6 +64,9 @@ static size_t choose_next_server(const struct replay *replay,
     for (size_t s = 0; s < replay->server_count; s++) {
         uint64_t us = next[s].time_us + next[s].clock_lag_us;
 
+        /* If the event receives a message that has not been sent yet, rank it
+         * after all other events. It stays eligible, so that wrong clocks
+         * cannot stall the replay. */
         for (size_t from = 0; from < replay->server_count; from++) {
             us |= replay->servers[from].id == next[s].from &&
                           next[from].time_us <= next[s].sent_us
@@ -101,10 +100,10 @@ static void merge_traces(struct replay *replay)
         if (time_us == NEVER) {
             return;
         }
-        /* Advance the replay's clock, now_us, to the event's time. If the event
-         * seems to lie in the past, assume that its server's clock is behind,
-         * and record by how much. */
+        /* Clear the flag bit to get the event's actual timestamp. */
         time_us &= ~WAITS_FOR_SENDER;
+        /* Never let the replay's time go backward. If the event seems to lie in
+         * the past, record how far its server's clock is behind. */
         now_us = time_us > now_us ? time_us : now_us;
         next[s].clock_lag_us = now_us - next[s].time_us;
         (void)traced_server_next(t);
@@ -117,9 +116,9 @@ static void merge_traces(struct replay *replay)
                             before.current_term != after.current_term};
         replay->passed[s]++;
         peek_next_event(&next[s], t);
-        /* Each trace ends with an artificial event that stops its server.
-         * Extend the replay only for other events, so that it does not end with
-         * all servers stopping. */
+        /* A server's last event is an artificial shutdown. Do not count
+         * shutdowns at the very end, or every replay would finish with all
+         * servers down. */
         if (next[s].time_us != NEVER) {
             replay->event_count = replay->position;
         }

@@ -27,9 +27,9 @@ struct trace_position {
     size_t part;
     size_t offset; /* The byte offset of the next record in its trace file. */
     size_t block_count;
-    /* The server's serialized Raft state, if it was saved at this position. The
-     * state is split into blocks, and equal blocks are stored only once, in
-     * traced_server.images. This array holds the ids of the blocks. */
+    /* A saved copy of the server's Raft state at this point of the trace, if
+     * there is one. The copy is a list of ids, each naming a block of bytes in
+     * traced_server.images. */
     uint32_t *blocks;
 };
 
@@ -111,22 +111,18 @@ struct replay {
     size_t server_count;
     /* Each server's state at the current position. */
     struct traced_server servers[REPLAY_MAX_SERVERS];
-    /* The UI calls the servers S1, S2 and so on. ids[0] is the Raft server id
-     * of S1, ids[1] that of S2, and so on. The servers being replayed come
-     * first, followed by any others that they mention. */
+    /* The Raft ids of the servers that the UI calls S1, S2 and so on. Servers
+     * that have a trace come first, followed by peers that have none. */
     raft_server_id ids[REPLAY_MAX_IDS];
     size_t event_count;
     size_t position;
     /* The merged sequence of all servers' events. The first event is
      * order[1]. */
     struct replay_step *order;
-    /* passed[s] counts the events of server s, up to and including the current
-     * event. */
+    /* passed[s] is the number of events that server s has replayed so far. */
     size_t passed[REPLAY_MAX_SERVERS];
-    /* An error message about the first time that the replay differed from the
-     * recorded run, or "". The affected server is treated as down until its
-     * trace reaches a saved copy of its state. Every trace file begins with
-     * one. */
+    /* An error message that says where the replay first differed from the
+     * recorded run, or "" if it has not. */
     char difference[REPLAY_ERROR_BYTES];
 };
 

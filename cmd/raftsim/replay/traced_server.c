@@ -142,9 +142,9 @@ struct raft_status traced_server_status(const struct traced_server *t)
 
 size_t traced_server_peek(struct traced_server *t)
 {
-    /* Find the next record that can be replayed. A stopped server can resume
-     * only from a record that holds its complete state. Every trace file begins
-     * with that kind of record, so move on to the next file if necessary. */
+    /* Find the next record to replay. If the server is down, the record must
+     * contain a full copy of the server's state. Each trace file begins with
+     * such a copy. */
     for (; t->at.part < t->part_count; t->at.part++, t->at.offset = 0) {
         const struct trace_buffer *part = &t->parts[t->at.part];
         const size_t used = trace_decode_record(part->bytes + t->at.offset,
@@ -166,10 +166,8 @@ static void step(struct traced_server *t)
     }
     (void)raft_step(t->core, &t->record.in, &t->out);
     if (trace_state_checksum(t->core) != t->record.state) {
-        /* The replay has diverged from the recorded run, so later inputs would
-         * give wrong results. Treat the server as down. It resumes from the
-         * next saved copy of its state, such as the one that begins each trace
-         * file. */
+        /* The replay has diverged from the recorded run. Treat the server as
+         * down until the trace supplies a full copy of the server's state. */
         t->running = false;
         if (t->difference[0] == '\0') {
             snprintf(t->difference, REPLAY_ERROR_BYTES,

@@ -18,10 +18,9 @@ enum { PARSE_MAX_TERMS = 64 };
 struct term_list {
     size_t count;
     raft_term terms[PARSE_MAX_TERMS];
-    /* words[i] is the text after the colon in list item i, or NULL if there is
-     * no colon. For example, the item "4:x=7" is a log entry of term 4 that
-     * writes x=7. The pointers lead into the parsed text, so each word ends at
-     * a comma or NUL. */
+    /* The text that follows each term, or NULL if there is none. For "4:x=7",
+     * the term is 4 and the text is "x=7". The text is not copied, so it ends
+     * at a comma or NUL. */
     const char *words[PARSE_MAX_TERMS];
 };
 

@@ -162,9 +162,8 @@ enum player_result player_do_put(struct player *player)
 }
 
 /* Returns why the state machine rejected the committed write at `index`, or
- * NULL if the write succeeded. The state machine checks a write's client
- * session (section 8) only when applying it, so even a committed write can
- * fail. Retrying a write that already took effect counts as a success. */
+ * NULL if the write succeeded. Even a committed write can fail, for example if
+ * its client session (section 8) does not exist. */
 static const char *rejection_reason(const struct player *player,
                                     raft_index index)
 {
@@ -184,12 +183,8 @@ static const char *rejection_reason(const struct player *player,
     return NULL;
 }
 
-/* Reports the result of a client's write and returns true, or returns false if
- * the write is still pending. It is pending until the server crashes or applies
- * the entry at the write's log index.
- *
- * If that entry is not the client's, the write is rejected. If the server has
- * crashed or compacted the entry, the outcome is unknown. */
+/* Reports the outcome of a client's write, and returns true. Does nothing and
+ * returns false if the write is still pending. */
 static bool resolve_write(struct player *player,
                           const struct player_write *write)
 {
@@ -207,6 +202,7 @@ static bool resolve_write(struct player *player,
                                           .asked = write->word};
 
     if (entry == NULL) {
+        /* Either the server crashed, or a snapshot has replaced the entry. */
         answer.outcome = PLAYER_UNKNOWN;
         answer.reason = no_response;
     } else if (entry->term == write->term) {

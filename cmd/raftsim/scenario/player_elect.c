@@ -54,10 +54,9 @@ static bool is_vote(const struct raft_message *message)
            message->type == RAFT_REQUEST_VOTE_RESULT;
 }
 
-/* Returns true if the message travels between the candidate and a server of the
- * selected group, in either direction. `others` selects the group:
- *   false  the servers that the scenario lets take part in the election
- *   true   all other servers */
+/* Returns true if the message travels between the candidate and a server in
+ * election->voters, in either direction. If `others` is true, tests for a
+ * server outside that set instead. */
 static bool is_between_candidate_and_voter(const struct election *election,
                                            const struct raft_message *message,
                                            bool others)
@@ -146,13 +145,9 @@ static void exchange_heartbeats(struct player *player,
     }
 }
 
-/* Drops messages in flight, so that an election goes as the scenario asks.
- *
- * If `votes_only` is true, drops the candidate's RequestVote messages. For
- * example, `elect S1 term=3` must keep S1 from winning in terms 1 and 2.
- *
- * If `votes_only` is false, drops all messages between the candidate and the
- * servers that the scenario excludes from the election. */
+/* Drops messages in flight to steer an election. If `votes_only` is true, drops
+ * the candidate's vote requests. Otherwise drops all messages between the
+ * candidate and servers outside election->voters. */
 static void drop_messages(struct player *player,
                           const struct election *election, bool votes_only)
 {
@@ -218,6 +213,8 @@ static enum player_result campaign(struct player *player,
         }
         if (!player->settings.options.pre_vote &&
             player_term(player, election->server_index) < election->term) {
+            /* The scenario wants the candidate to win in a later term, so make
+             * this election fail. */
             drop_messages(player, election, true);
             continue;
         }

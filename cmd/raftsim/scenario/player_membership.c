@@ -1,11 +1,8 @@
 /* SPDX-License-Identifier: MIT
  *
- * player_membership.c - the scenario commands for membership changes (section
- * 6) and snapshots (section 7).
- *
- * `change` requests a membership change. `snapshot` makes a server take a
- * snapshot. A scenario can stall the snapshot's disk write, and complete it
- * later with `publish`. */
+ * player_membership.c - the scenario commands for membership changes and
+ * snapshots (sections 6 and 7 of the Raft paper). docs/scenarios.md describes
+ * the commands. */
 #include "cmd/raftsim/scenario/player_internal.h"
 
 /* ---- change -------------------------------------------------------------- */

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: MIT
  *
- * player_servers.c - the scenario commands that control individual servers:
- *   crash, restart  stop and start a server
- *   machine, apply  control when a server applies committed entries
- *   clock           sets the speed of a server's clock */
+ * player_servers.c - the scenario commands that control individual servers.
+ * They crash and restart a server, set its clock speed, and control when it
+ * applies committed entries. */
 #include <string.h>
 
 #include "cmd/raftsim/scenario/player_internal.h"
@@ -45,11 +44,8 @@ static struct sim_torn_write torn_half(const struct sim_disk *disk)
 }
 
 /* Parses the optional argument of the scenario command `crash`, which says what
- * happens to the server's disk:
- *   torn        The last pending write stops halfway. Sets *half.
- *   torn=W,E,H  W pending writes survive, plus E entries of the next append
- *               and H later writes of the term and vote. Fills in *torn.
- *   lost=N      The last N durable log entries vanish. Fills in *torn. */
+ * survives on disk (see docs/scenarios.md). The plain word `torn` sets *half,
+ * meaning that the last write stops halfway. Other arguments fill in *torn. */
 static enum player_result parse_torn_write(struct player *player, bool *half,
                                            struct sim_torn_write *torn)
 {

@@ -28,14 +28,13 @@ const char *sim_server_text(raft_server_id id, char *text);
  * `prev` is prevLogIndex:prevLogTerm, and `entries` lists each entry's term. */
 void sim_print_message(FILE *out, const struct raft_message *message);
 
-/* A client request that goes into the log, written `put` in a scenario. Most
- * requests set a key to a value. The others create a client session, which lets
- * the servers detect retried writes (section 8). */
+/* A client request to be appended to the log. It either writes a key or opens a
+ * client session (section 8). */
 struct sim_put {
     uint64_t session; /* the client's session, or 0 for a write without one */
     uint64_t number;  /* 1 for the session's first write, and so on */
-    /* The write, as "KEY=VALUE". NULL means that the request creates `session`
-     * instead of writing a key. */
+    /* The data to write, as "KEY=VALUE", or NULL to open a client session
+     * instead. */
     const char *pair;
 };
 
@@ -47,7 +46,8 @@ size_t sim_put_bytes(const struct sim_put *write);
 struct raft_entry sim_make_entry(const struct sim_put *write, uint8_t *bytes);
 
 /* Prints an entry's contents, such as "put x=2", "no-op" or "configuration
- * S1,S2,S3". Write number 1 of client session 7 is printed as "put 7:1 x=2". */
+ * S1,S2,S3". In "put 7:1 x=2", 7 is the client session and 1 is the sequence
+ * number. */
 void sim_print_entry(FILE *out, const struct raft_entry *entry);
 
 /* Prints a configuration, such as "S1,S2,S3". A joint configuration is printed

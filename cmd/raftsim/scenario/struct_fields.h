@@ -20,12 +20,11 @@ struct field {
     size_t offset;
 };
 
-/* Expands to a `struct field` initializer that describes one member of the
- * struct `type`. `kind` is SWITCH, 32 or 64 (see enum field_kind).
+/* Builds a `struct field` that describes `member` of the struct `type`. `kind`
+ * is an enum field_kind constant without the FIELD_ prefix.
  *
- * `part` is the path to a nested member, and is otherwise empty. To describe
- * request_vote.last_log_term, pass `request_vote.` as `part` and
- * `last_log_term` as `member`. */
+ * For a nested member such as request_vote.last_log_term, pass `request_vote.`
+ * as `part`. For a top-level member, leave `part` empty. */
 #define FIELD(type, part, member, kind)                    \
     {                                                      \
 #member, FIELD_##kind, offsetof(type, part member) \

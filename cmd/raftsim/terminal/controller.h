@@ -55,7 +55,8 @@ struct controller {
      * an event that fails. It then keeps that result, even if the user steps
      * back. */
     enum player_result worst_result;
-    struct scenario_error failure; /* the error message for worst_result */
+    /* The error message of the failed event, if the user has stepped to one. */
+    struct scenario_error failure;
 };
 
 /* These functions initialize the UI to show the start of a scenario, or of

@@ -112,16 +112,13 @@ struct panels {
     struct canvas canvases[PANEL_COUNT];
     size_t granted[PANEL_COUNT];
     size_t left;
-    /* The height, in rows, of the first Raft rule in the WHY panel. */
+    /* The number of screen rows needed to explain the first Raft rule in
+     * full. */
     size_t first_rule;
 };
 
-/* Decides how the panels share the screen's rows. The list is processed in
- * order until no free row is left. For example, {EVENT, 3} lets the EVENT panel
- * grow to 3 rows.
- *
- * The WHY panel, which explains Raft rules, may grow further to fit one whole
- * rule. */
+/* The order in which the screen's rows are handed out to the panels, until none
+ * are left. For example, {EVENT, 3} lets the panel EVENT grow to 3 rows. */
 static const struct {
     enum panel panel;
     size_t up_to;
@@ -140,6 +137,7 @@ static void share_rows(struct panels *panels)
         size_t wanted = rounds[i].up_to;
 
         if (panel == WHY && wanted < panels->first_rule) {
+            /* Leave room to explain at least one Raft rule in full. */
             wanted = panels->first_rule;
         }
         wanted = wanted < rows ? wanted : rows;

@@ -159,9 +159,8 @@ void layout_draw_annotations(struct canvas *canvas,
     }
     if (verb == SCENARIO_SAY &&
         quiz_is_revealed_at(timeline->recording, timeline->position)) {
-        /* The user was asked to predict this event's outcome. The scenario's
-         * author usually explains the answer one event later, so show that text
-         * now too. */
+        /* The user is now seeing a quiz solution. Also show the next event's
+         * commentary, which usually explains that solution. */
         end++;
     }
     for (size_t i = timeline->first_lines[timeline->position];
@@ -171,8 +170,8 @@ void layout_draw_annotations(struct canvas *canvas,
         if (event->verb != verb) {
             continue;
         }
-        /* Consecutive lines of text form one paragraph, so label only the first
-         * line. */
+        /* Print the command's name, such as "say", in the left margin of the
+         * first line only. */
         if (is_first) {
             put_label(canvas, scenario_verb_text(verb));
         }
@@ -287,9 +286,9 @@ static void find_links(const struct cluster_state *now, bool cut,
     }
 }
 
-/* Draws the faulty network links. If `cut` is true, these are the links that
- * lose messages; otherwise those that hold messages back. Senders with the same
- * receivers are merged, as in "S1,S2>S3..S5". */
+/* Draws the network links that drop messages if `cut` is true, or else the
+ * links that delay messages. For example, "S1,S2>S3" stands for the links from
+ * S1 and S2 to S3. */
 static void put_links(struct canvas *canvas, const struct cluster_state *now,
                       bool cut)
 {
@@ -373,9 +372,8 @@ static void setting_text(const struct server_state *server,
     }
 }
 
-/* Draws one setting, for the servers that do not use its default. Servers with
- * the same value are grouped. For example, "disk S2..S5 slow=5" means that a
- * disk write takes 5 ticks on S2 to S5. */
+/* Shows which servers have a non-default value for `setting`, such as a slow
+ * disk or a fast clock. Servers with the same value are listed together. */
 static void put_setting(struct canvas *canvas, const struct cluster_state *now,
                         enum setting setting, bool *any)
 {

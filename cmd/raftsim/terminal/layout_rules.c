@@ -29,9 +29,8 @@ static void put_sites(struct canvas *canvas, const struct rule_site *sites)
     }
 }
 
-/* Returns true if an earlier element of event_summary->rules has the same
- * `rule` and `taken` fields as `r`. That Raft rule has then been described
- * already. */
+/* Returns true if the same Raft rule, with the same outcome, appears before `r`
+ * in event_summary->rules. */
 static bool is_repeated(const struct event_summary *event_summary,
                         const struct event_summary_rule *r)
 {
@@ -87,13 +86,19 @@ void layout_draw_all_rules(struct canvas *canvas,
 
 /* ---- Choosing which Raft rules to explain when the screen is small ------- */
 
-/* Ranks the Raft rules that servers have just checked, from most to least
- * interesting to a student. */
+/* Categories of Raft rules, from most to least interesting to a student. A
+ * small screen explains only the most interesting rules. */
 enum interest {
-    KEEPS_SAFE, /* a server refused something unsafe, such as a stale term */
-    DECIDES,    /* a vote, election, commit or read succeeded */
-    OTHER,      /* a Raft rule that fits no other category */
-    ROUTINE,    /* frequent work, such as choosing an election timeout */
+    /* Rules that made a server refuse something, such as a message with a stale
+     * term. */
+    KEEPS_SAFE,
+    /* Rules that granted a vote, elected a leader, committed an entry or
+     * allowed a read. */
+    DECIDES,
+    OTHER, /* a Raft rule that fits no other category */
+    /* Rules that servers follow all the time, such as choosing a random
+     * election timeout. */
+    ROUTINE,
     INTEREST_COUNT
 };
 

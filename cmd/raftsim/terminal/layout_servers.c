@@ -51,11 +51,9 @@ static size_t max_of(size_t a, size_t b)
     return a > b ? a : b;
 }
 
-/* Formats the text that follows a log entry's term on the screen: "n" for a
- * no-op, and "c" for a configuration.
- *
- * If `has_commands` is true, the text starts with a space, and also shows a
- * client's write, such as "x=4". */
+/* Formats the text shown after a log entry's term: "n" for a no-op, or "c" for
+ * a configuration. A client's write is shown, as in "x=4", only if
+ * `has_commands` is true. */
 static const char *entry_text(const struct server_state_entry *entry,
                               bool has_commands, char *text, size_t text_bytes)
 {

@@ -29,10 +29,8 @@ static struct cluster_state state_at(const struct recording *recording,
 }
 
 /* Moves to the event at `position`, and computes what the UI shows for it.
- *
- * An event has effects, such as sent messages, which are listed in
- * recording->sim_events. Those before index `already_shown` are left out,
- * because the user has seen them. Pass 0 to show all of the event's effects. */
+ * Leaves out the first `already_shown` items of recording->sim_events, which
+ * the user has seen. Pass 0 to leave out nothing. */
 static void set_position(struct timeline *timeline, size_t position,
                          size_t already_shown)
 {
@@ -70,9 +68,9 @@ static bool is_event(enum scenario_verb verb)
            verb != SCENARIO_OPTIONS && verb != SCENARIO_GIVEN;
 }
 
-/* Numbers the events from scenario->events[line] onward, and stores each one's
- * array index in timeline->first_lines. The array also holds titles, commentary
- * and setup commands, which get no number. */
+/* Numbers the scenario's events, starting at scenario->events[line], and
+ * records where each one is in timeline->first_lines. Titles, commentary and
+ * setup commands get no number. */
 static void find_positions(struct timeline *timeline, size_t line)
 {
     const struct scenario *scenario = timeline->scenario;
@@ -200,16 +198,16 @@ static bool all_hold(const struct cluster *cluster,
     return true;
 }
 
-/* Returns the number of the next event after which all of `conditions` hold, or
- * 0 if there is none. A condition, such as S1.commit=2, is tested on the
- * simulated servers themselves. They cannot be rewound, so this function
- * simulates the scenario again from the start. */
+/* Searches forward for an event that leaves all `conditions` true, such as
+ * S1.commit=2. Returns that event's number, or 0 if there is none. */
 static size_t find_position(const struct timeline *timeline,
                             const struct expect_condition *conditions,
                             size_t count)
 {
     const size_t end = timeline->last_position +
                        (timeline->recording->result == PLAYER_OK ? 1 : 0);
+    /* Conditions can only be tested on live servers, so simulate the scenario
+     * again from the start. */
     struct player *player = player_create(timeline->scenario);
     struct scenario_error error;
     size_t found = 0;

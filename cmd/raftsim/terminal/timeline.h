@@ -26,9 +26,9 @@ struct timeline {
      * because lines that only display text or set up the cluster get no
      * number. */
     size_t *first_lines;
-    /* The event number that the user sees is position_offset + position. For a
-     * scenario, the offset is 0. A trace from real servers is loaded one event
-     * at a time, and the offset counts the earlier events. */
+    /* The number of earlier events that are not loaded into this timeline. It
+     * is added to the event number that the user sees. It is 0 except when
+     * replaying real servers' traces. */
     size_t position_offset;
 
     size_t position;
@@ -46,12 +46,13 @@ struct timeline {
     struct cluster_state before;
     struct cluster_state now;
     struct event_summary event_summary;
-    /* What happened during the current event. After timeline_advance(), this
-     * field covers only the ticks that the call added. */
+    /* The part of the current event that is on display. Normally that is the
+     * whole event. If the user lets a simulation run longer, it is only the new
+     * ticks. */
     struct recording_event part;
-    /* The number of allocations in recording->arena that must be kept. Anything
-     * allocated after them serves only to display the current event, and is
-     * freed on moving to another event. */
+    /* The first kept_blocks allocations in recording->arena are permanent.
+     * Later ones hold display data, and are freed when the user moves to
+     * another event. */
     size_t kept_blocks;
 };
 
@@ -72,10 +73,8 @@ void timeline_close(struct timeline *timeline);
 void timeline_seek(struct timeline *timeline, size_t position);
 
 /* Plays the events that scenario_extend() has just appended to the scenario,
- * and goes to the last one.
- *
- * scenario_extend() may also have added ticks to a `run` command. Pass the
- * number that it reported as `ticks`. Those ticks are played first. */
+ * and goes to the last one. `ticks` must be the value that scenario_extend()
+ * stored in its own `ticks` parameter. */
 void timeline_extend(struct timeline *timeline, uint64_t ticks);
 
 /* Runs the cluster for `ticks` more ticks after the end of the scenario.
@@ -103,10 +102,9 @@ char *timeline_event_text(const struct timeline *timeline, size_t position,
 const char *timeline_title(const struct timeline *timeline);
 const char *timeline_mark(const struct timeline *timeline);
 
-/* Returns where to cut the scenario's text in order to discard all later
- * events, as a length in bytes. The cut comes after the current event's
- * commentary, but before the next section's heading. If the current event
- * failed, it is discarded too. */
+/* Returns the length in bytes of the scenario's text up to and including the
+ * current event and its commentary. If the current event failed, the length
+ * stops before it. */
 size_t timeline_source_length(const struct timeline *timeline);
 
 /* Returns true if a section heading (a `mark` line) follows event number
