@@ -28,66 +28,56 @@ struct sessions {
      * shows that it has just been elected or deposed. A new leader must restart
      * the session timers. */
     raft_term term;
-    /* The timers, as a map from a session to the time when it expires. The map
-     * also holds keys whose lock holder's session has ended, with the time when
-     * they may be locked again.
+    /* All running timers. A session's timer says when the session expires. A
+     * key's timer says when the key may be locked again.
      *
-     * The map reuses the key-value store's tree type. Each net_clock_ns() time
-     * is stored in the `flags` field of a tree entry. */
+     * Each tree entry is one timer. Its `flags` field holds the deadline, as a
+     * net_clock_ns() time. */
     struct kv_item *deadlines;
     /* The earliest time at which to look again for timers that have run out. */
     uint64_t next_check_ns;
-    /* No key at all may be locked before this time. When a session ends,
-     * normally only its own keys are unavailable for a while. This field is
-     * used instead if it held too many keys to list. */
+    /* No key may be locked before this time. Set when an ending session holds
+     * too many locks to give each key its own timer. */
     uint64_t all_locks_delayed_until_ns;
-    /* Requests to lock a key wait until this log index has been applied. The
-     * entries up to it may end a client session, whose keys must then stay
-     * unlocked for a while. We learn which keys those are only by applying the
-     * entries.
+    /* The last log index whose entry might end a client session, or UINT64_MAX
+     * if not known yet.
      *
-     * UINT64_MAX means that such an entry is still being proposed and has no
-     * index yet. */
+     * Lock requests wait until this index is applied. Only then do we know
+     * which keys the ended session leaves blocked. */
     raft_index ended_index;
-    /* True if the current batch of writes locks a key. The batch is not in the
-     * log yet, so a request to end a session must wait for the next batch.
-     * Ending a session searches the log for its locks, and would miss this
-     * one. */
+    /* True if the batch of writes being collected contains a lock request. A
+     * request to end a session then waits for the next batch. Otherwise it
+     * would overlook that lock, which is not in the log yet. */
     bool locked;
-    /* The index of the latest entry that sessions_before_apply() has seen end a
-     * session. The function may be called repeatedly for one entry, and uses
-     * this index to act only once. */
+    /* When a log entry ends a session, a delay starts before the session's keys
+     * can be locked again. This is the index of the latest such entry, kept so
+     * that no delay is started twice. */
     raft_index delayed_index;
 };
 
-/* Prepares for the next batch of writes, and returns true if this server is the
- * leader. Call this before each batch.
+/* Returns true if this server is the leader. Call this before each batch of
+ * writes, because it also resets the per-batch state.
  *
- * If the server has just become the leader, this also restarts all session
- * timers. A new leader does not know when clients last renewed their
- * sessions. */
+ * On a newly elected leader, restarts the expiry timer of every client
+ * session. */
 bool sessions_check_leadership(struct raftd *raftd, uint64_t now_ns);
 
-/* Returns true if the leader may propose the write now. `context` is the struct
- * raftd. Otherwise this function has dealt with the write in one of two ways:
- *
- * - It rejected the write, for example because some member's software is too
- *   old to read it.
- * - It queued the write in server.deferred for another try. That happens when
- *   taking a lock and ending a session would otherwise overlap. */
+/* Returns true if the leader may propose the write now. If not, this function
+ * either rejects the write or queues it in server.deferred for another try.
+ * `context` is the struct raftd. */
 bool sessions_admit_write(void *context, struct request *write_request,
                           uint64_t now_ns);
 
-/* Call sessions_before_apply() before applying an entry to the key-value store,
- * and sessions_after_apply() afterwards. They update the timers of sessions and
- * locks.
+/* Call this before applying an entry to the key-value store. If the entry ends
+ * a session, this blocks new locks on the session's keys for a while. Calling
+ * it twice for one entry is harmless.
  *
- * If the entry ends a session, the first call starts the delay during which the
- * session's keys cannot be locked. That cannot wait, because applying the entry
- * erases the list of those keys. Repeating the first call for one entry is
- * harmless. */
+ * The order matters, because applying the entry erases the session's list of
+ * keys. */
 void sessions_before_apply(struct raftd *raftd, raft_index index,
                            const struct raft_entry *entry, uint64_t now_ns);
+/* Call this after applying an entry to the key-value store. It starts or
+ * removes the timers of the sessions and keys that the entry affects. */
 void sessions_after_apply(struct raftd *raftd, raft_index index,
                           const struct raft_entry *entry,
                           const struct kv_outcome *outcome, uint64_t now_ns);
@@ -130,12 +120,11 @@ bool sessions_propose(struct raftd *raftd, const struct kv_operation *op,
  * Each session configures its own delay. */
 void lock_delay_begin(struct raftd *raftd, uint64_t id, uint64_t now_ns);
 
-/* Proposes a log entry that lists the keys locked by session `id`. Call this
- * before proposing the end of that session. Returns false if the proposal
- * fails.
+/* After session `id` ends, its keys cannot be locked for a while. This function
+ * proposes a log entry that tells future leaders about that delay. Returns
+ * false if the proposal fails.
  *
- * After the session ends, nobody may lock those keys for a while. The log entry
- * lets a new leader enforce that too. */
+ * Call it before proposing to end the session. */
 bool lock_delay_persist(struct raftd *raftd, uint64_t id);
 
 /* Returns true if the key cannot be locked yet, because the session of a
@@ -143,9 +132,9 @@ bool lock_delay_persist(struct raftd *raftd, uint64_t id);
 bool lock_delay_is_active(struct raftd *raftd, const struct kv_operation *lock,
                           uint64_t now_ns);
 
-/* Returns the oldest network protocol version whose servers can read commands
- * in the format `command_version`. The leader knows only a member's protocol
- * version, and infers from it whether the member's software is too old. */
+/* Returns the network protocol version that a server must speak to understand
+ * commands of version `command_version`. The leader uses it to detect members
+ * whose software is too old. */
 uint16_t sessions_min_protocol_version(uint8_t command_version);
 
 #endif

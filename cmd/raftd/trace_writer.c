@@ -16,11 +16,12 @@
 #include "raft/storage/file_ops.h"
 
 enum {
-    /* A trace file is too long once it holds this many bytes of Raft inputs.
-     * New files start at snapshots, so the server is then asked to take one. */
+    /* Once a trace file has grown by this many bytes, we ask the server for a
+     * snapshot. The next trace file starts after that snapshot. */
     LONG_PART_BYTES = 64 << 20,
-    /* Tracing stops when one trace file holds this many bytes of Raft inputs.
-     * Normally the next file is started much earlier, near LONG_PART_BYTES. */
+    /* The hard limit on the growth of one trace file. A new file normally
+     * starts at the next snapshot. If no snapshot comes in time, tracing stops
+     * at this limit. */
     MAX_PART_BYTES = 256 << 20,
     /* The limit on the total size of all trace files except the current one. */
     MAX_OLD_BYTES = 256 << 20,
@@ -95,8 +96,8 @@ static void delete_old_parts(const struct trace *t, int last)
             ops->open(NULL, t->directory, trace_part_name(n, name), O_RDONLY);
 
         if (file < 0) {
-            /* Trace file n is missing. Old files are the ones that get deleted,
-             * so assume that no older file is left either. */
+            /* Trace files are deleted oldest first. This one is gone, so assume
+             * that all older ones are gone too. */
             break;
         }
         sum += ops->size(NULL, file);
@@ -150,11 +151,11 @@ bool trace_wants_snapshot(const struct trace *t)
     return t->on && t->written - t->image_bytes > LONG_PART_BYTES;
 }
 
-/* Returns true if a new trace file should start. That happens at startup and
- * after each snapshot.
+/* Returns true if a new trace file should start. Each file begins with a copy
+ * of the Raft log, so we pick moments when the log is short: at startup, and
+ * after a snapshot.
  *
- * It also happens if the current file is too long and no snapshot can be taken,
- * because no entry has been applied since the last one. */
+ * An overlong file is also ended if there is nothing new to snapshot. */
 static bool should_start_part(const struct raftd *raftd,
                               const struct raft_input *in)
 {

@@ -37,11 +37,8 @@ void trace_flush(struct trace *trace);
 /* Closes the trace, discarding any records that are still buffered. */
 void trace_close(struct trace *trace);
 
-/* Returns true if the current trace file is too long. The server should then
- * take a snapshot, after which a new trace file starts.
- *
- * Each trace file begins with a copy of the Raft log. The snapshot shortens the
- * log, so that making the copy does not stall the server. */
+/* Returns true if the current trace file is too long. The caller should then
+ * take a snapshot, because each snapshot starts a new trace file. */
 bool trace_wants_snapshot(const struct trace *trace);
 
 #endif

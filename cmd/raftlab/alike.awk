@@ -2,8 +2,10 @@
 # published solution and with the other submissions. Variable names, comments and
 # whitespace are ignored.
 #
-# Submissions are numbered from 1 to `count`. For example, submission 3 is in
-# <work>/3/files. `lab` is the folder with the unedited lab.
+# The caller sets three variables:
+# - `count` is the number of submissions.
+# - `work` is the folder that holds them, in the subfolders 1/files, 2/files and so on.
+# - `lab` is the folder with the unedited lab.
 #
 # Each line of output is one match. "3 5" means that submissions 3 and 5 are alike, and
 # "3 solution" means that submission 3 is like the solution.

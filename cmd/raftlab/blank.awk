@@ -3,17 +3,15 @@
 #   awk -v functions='raft_on_request_vote() ...' -v rules=FILE \
 #       -f rules.awk -f blank.awk raft/rules.h SOURCE
 #
-# These variables control the output:
-# - `functions` lists the functions that the student writes. Each body is replaced by a
-#   stub, with a comment on the rules to implement.
-# - `given` lists the functions that the lab provides precompiled. Only their
-#   declarations remain.
-# - `rules` names an output file. The tags of the rules that the student must implement,
-#   such as RV_2, are appended to it.
+# The caller sets these variables:
+# - `functions`: the functions to replace with stubs, for the student to fill in.
+# - `given`: the functions to reduce to declarations. The student gets them precompiled.
+# - `rules`: an output file. The script appends the name of each Raft rule (such as
+#   RV_2) that the student must implement.
 #
-# The script also prints the source for the lab's precompiled functions. For that, list
-# them in the variable `compiled`. Their bodies are kept, and they become weak symbols,
-# so that a student's own definition overrides them.
+# If the variable `compiled` lists functions, the script prints their full source
+# instead, to be precompiled for the student. They are marked as weak symbols, so that
+# the student's own definitions override them.
 
 function is_in(list, name) { return index(" " list " ", " " name "() ") > 0 }
 

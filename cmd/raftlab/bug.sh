@@ -32,8 +32,8 @@ sections_of() { # mutant...
 # Prints the number of the first bug that the student has not fixed yet, in the order of
 # the paper. Each bug's file in tests/mutants/ names its section in a "place:" line.
 #
-# A bug whose place is "Figure 2" has no section number. All such bugs are in storage or
-# restart code, so they are sorted as section 5.5 (crashes).
+# Bugs that cite only "Figure 2" are sorted with section 5.5 (crashes), because they are
+# all in storage or restart code.
 next_in() { # section (empty for any section)
     mkdir -p "$B"
     touch "$fixed"
@@ -51,8 +51,8 @@ next_in() { # section (empty for any section)
         }' "$fixed" tests/mutants/m*.mut | LC_ALL=C sort | sed 's/.* //; q'
 }
 
-# Moves the files that the student edited to bug-edits/ in the build directory. Planting
-# the next bug copies the source tree afresh, which would overwrite them.
+# Moves the files that the student edited to bug-edits/ in the build directory.
+# Otherwise, setting up the next exercise would overwrite them.
 save_edits() {
     [ -f "$remembered" ] || return 0
     kept=$B/bug-edits/$(cat "$remembered")-$(date +%m%d-%H%M%S)
@@ -82,8 +82,8 @@ END
     chmod +x "$bug/raftsim"
 }
 
-# Prints the source file in which to find some tests. $1 is the test program, and $2 is
-# a list of test names.
+# Prints the path of the file that defines a test. $1 is the test program. $2 is a list
+# of test names, of which only the first is used.
 where() { # program names
     if [ "$1" = test_core_scripts ]; then
         grep -lx "== ${2%% *}" tests/core/*.txt

@@ -1,12 +1,12 @@
 #!/bin/sh
-# calls.sh - checks that a student's code calls and includes only what is allowed. That
-# is this project's functions, and a few C library functions for memory, strings and
-# printing. With other functions, a submission could fake the tests' results.
+# calls.sh - rejects student code that could fake test results. The code may call only
+# this project's functions, and a few C library functions for memory, strings and
+# printing.
 #
 # Usage: calls.sh FILE.c...
 #
-# The files must already be compiled, in the build directory $B. The script prints each
-# violation, and fails if there is any.
+# Each FILE.c must already be compiled in the build directory $B. If it uses a forbidden
+# function, a forbidden header or assembly, the script prints an error and fails.
 set -eu
 export LC_ALL=C
 
@@ -53,8 +53,9 @@ for file in "$@"; do
             $CC -w -x c - -o "$B/linked" $CMOCKA_LIBS 2>/dev/null ||
             complain "$file defines $name, which is also a library function: rename yours"
     done
-    # Check the source file and every header that it includes. The compiler has listed
-    # them in a .d file.
+    # Reject headers from outside the lab's folder, and any inline assembly. The
+    # compiler's .d file lists the source file and its headers.
+    #
     # shellcheck disable=SC2013 # the list is read word by word
     for other in $(sed 's/^.*://; s/\\$//' "${object%.o}.d"); do
         case $other in

@@ -4,8 +4,8 @@
 # The output has a section for each week of the course in docs/teaching.md. A section
 # holds the lecture's scenarios, exam questions, and the solutions of the exercises.
 #
-# The scenarios are links to the browser simulator, page.html, so save the output in the
-# same folder as page.html. The variable B names the build directory.
+# Save the generated page next to page.html, the browser simulator, so that its links
+# work. $B is the build directory.
 set -eu
 export LC_ALL=C
 
@@ -58,7 +58,8 @@ weeks | while IFS='|' read -r _ week sections _ play lab bugs _; do
         stories="$stories $(scenarios_of "$(mutant_named "$bug")")"
     done
     echo "<h2>Week $week</h2><p>Sections $(echo "$sections" | escape)</p><h3>Lecture</h3><ul>"
-    # Remove duplicates from $stories, the names of this week's scenarios.
+    # Remove duplicates from the list of scenario names.
+    #
     # shellcheck disable=SC2086 # the list must be split into words
     stories=$(printf '%s\n' $stories | awk '!seen[$0]++')
     for story in $stories; do

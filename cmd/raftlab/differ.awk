@@ -2,11 +2,12 @@
 # one from the reference implementation. Prints the first event at which they differ,
 # and the last events of the student's run.
 #
-# Usage:
+# To compare the student's simulator output with the correct output, run:
 #   awk -v stops=ERROR -f rules.awk -f differ.awk raft/rules.h STUDENT REFERENCE
 #
-# The arguments STUDENT and REFERENCE are the transcript files. ERROR is the message
-# with which the student's run aborted, or empty if it did not abort.
+# - STUDENT is a file with the simulator's output for the student's Raft.
+# - REFERENCE is a file with its output for the reference implementation.
+# - ERROR is the error message if the student's Raft aborted, and otherwise empty.
 
 # Records the number and name of a scenario's event, from a line such as "4 crash S2" in
 # the simulator's output.

@@ -6,9 +6,8 @@ function add(text, more) { return text (text == "" ? "" : " ") more }
 
 # Prints the current exam question, if there is one, and its answer.
 #
-# An exam question shows the servers as they were when it was asked, from state[].
-# Changes after that point wait in later[], so that they do not give away the answer.
-# Once the question is printed, they move to state[].
+# The question shows the servers' states from state[]. That array is frozen while a
+# question is open, so that it does not give away the answer.
 function end_question(    i)
 {
     if (question != "" && answer != "") {
@@ -21,6 +20,7 @@ function end_question(    i)
     }
     question = answer = ""
     has_condition = 0
+    # Catch up on the state changes that were held back during the question.
     for (i in later) {
         state[i] = later[i]
     }

@@ -1,9 +1,8 @@
 #!/bin/sh
 # fits.sh - checks that a lab can be built on this machine.
 #
-# A student writes only some of Raft's functions, and gets the rest as object files.
-# Those must exist for this platform, and the headers must be unchanged. Otherwise the
-# script prints the reason and fails.
+# A lab comes with precompiled object files. This script fails with an explanation if
+# they were built for another platform, or if the student has edited the lab's headers.
 #
 # Run `fits.sh` in the lab's folder, before compiling anything.
 #

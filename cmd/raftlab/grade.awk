@@ -1,22 +1,28 @@
 # grade.awk - computes a lab's points, and prints them as a table or as JSON.
 #
-# The script reads raft/rules.h, lab.txt and docs/labs.md, and then the test results.
-# Each result is a tab-separated line: rule, test name, verdict, program, failure
-# message.
+# The input files are raft/rules.h, lab.txt, docs/labs.md and the test results. Each
+# result is one line with five tab-separated fields:
+# 1. The Raft rule that the test checks, such as RV_2.
+# 2. The test's name.
+# 3. The verdict, such as "passes" or "fails".
+# 4. The executable that contains the test.
+# 5. The failure message.
 #
 # Each rule of the Raft paper earns one point if its tests pass. Seven more points are
 # for safety, liveness, passing the simulator's scenarios, and labeling each rule in the
 # code with a rule() call.
 #
-# Variables that the caller sets:
-# - stories: a file that lists the failed scenarios.
-# - found: a file that lists other violations, such as those in randomized runs.
-# - marks: a file that lists the missing rule() calls.
-# - story: the scenario file that best shows a failure.
-# - breaks: the message that describes that failure.
-# - unsafe: a pattern that matches the messages of safety violations.
-# - unwritten: the lab's functions that are still stubs.
-# - json: if set, print one JSON object instead of the table.
+# The caller describes the student's mistakes in these variables:
+# - `stories` is a file that lists the simulator scenarios that failed.
+# - `found` is a file that lists other failures, such as those in randomized runs.
+# - `marks` is a file that lists the Raft rules that the student forgot to label.
+# - `breaks` is the message for the most important failure.
+# - `story` is a scenario file that reproduces that failure.
+# - `unwritten` lists the functions that the student has not written yet.
+#
+# The caller also sets two options:
+# - `unsafe` is a pattern that matches the messages of safety violations.
+# - `json`, if set, selects JSON output instead of a table.
 
 function text(s)
 {
@@ -45,10 +51,9 @@ function add_row(tag, worth, sentence)
     passed[tag] = !(tag in failed)
 }
 
-# Decides which points a failure message from the simulator costs the student. Every
-# failure costs the point for passing all scenarios ("stories"). A safety violation also
-# costs the safety points. An abort or a stalled cluster also costs the liveness points
-# ("progress").
+# Records the failure message `what` in the grade table. Any failure costs the point for
+# passing all scenarios. Depending on the message, it can also cost the safety or the
+# liveness points.
 function judge(what,    row_name)
 {
     if (what ~ unsafe) {
@@ -85,9 +90,8 @@ FILENAME == "lab.txt" {
     next
 }
 
-# Read the groups of Raft rules that get a subtotal in the student's grade report. For
-# example, the line "- points of the follower: AE_1 AE_2" puts the rules AE_1 and AE_2
-# in the group "the follower". The report lists grouped rules first.
+# Read from docs/labs.md which Raft rules share a subtotal in the grade report. Each
+# group is one line of the form "- points of the NAME: RULE RULE ...".
 FILENAME == "docs/labs.md" {
     if (/^## /) {
         is_ours = $0 ~ "^## Lab " lab ":"
@@ -100,8 +104,8 @@ FILENAME == "docs/labs.md" {
     next
 }
 
-# Each test result starts with the Raft rule that the test checks, or "-" if there is
-# none. A test without a rule gets its own row in the grade table.
+# The grade table has one row per Raft rule. A test that checks no particular rule has
+# "-" in its first field. Give that test a row of its own.
 $1 == "-" {
     $1 = $2
     place[$1] = "-"
@@ -130,17 +134,16 @@ function note_failure()
     }
 }
 
-# Adds a row for one rule of the paper to the grade table. The rule earns a point if all
-# its tests pass, with one exception.
-#
-# A test is "blocked" if it failed during its setup, probably because of a bug in some
-# other rule. If more than half of this rule's tests pass, the blocked ones are ignored.
-# Otherwise they count as failures.
+# Adds a row for one Raft rule to the grade table. The row is worth one point, which the
+# student earns by passing the rule's tests.
 function add_rule(tag,    i)
 {
     if (!(tag in tests) || (tag in of)) {
         return
     }
+    # A "blocked" test failed in its setup, probably because of an unrelated bug. Ignore
+    # such tests if more than half of all tests for this rule passed. Otherwise count
+    # them as failures.
     if (2 * passed[tag] > tests[tag]) {
         tests[tag] -= blocked_count[tag]
     } else {
@@ -161,12 +164,13 @@ function add_rule(tag,    i)
 # liveness (2), passing the scenarios (1), and labeling each rule in the code with a
 # rule() call (1). `first` is the first of these four rows in the grade table.
 #
-# A Raft that does nothing is trivially safe, but should not earn points for that. So
-# the points become available gradually, as more rules pass their tests. All are
-# available once half of the rules pass. A safety violation forfeits them all.
+# A safety violation forfeits all seven points.
 function score_last_rows(first,    left, i, tag)
 {
-    left = int((2 * 7 * points + first - 2) / (first - 1)) # the points available, rounded up
+    # Cap these points, or a Raft that does nothing would be rewarded for being safe.
+    # The cap grows with the number of rules passed, and reaches seven at half of the
+    # rules.
+    left = int((2 * 7 * points + first - 2) / (first - 1)) # the cap, rounded up
     for (i = first; i <= count; i++) {
         tag = row[i]
         point[tag] = !passed[tag] ? 0 : left < of[tag] ? left : of[tag]
@@ -245,8 +249,8 @@ END {
     }
     while ((getline mark < marks) > 0) {
         match(mark, /out, [A-Z_0-9]*/)
-        # Students must label each Raft rule in their code with a rule() call. Deduct
-        # nothing for a missing label if the rule has already failed its tests.
+        # The student forgot to label a Raft rule with a rule() call. If that rule's
+        # tests failed too, do not punish the student twice.
         if (!(substr(mark, RSTART + 5, RLENGTH - 5) in failed)) {
             failed["marks"] = "each_rule_is_named"
             said["marks"] = "A rule() annotation is missing or misplaced: " mark

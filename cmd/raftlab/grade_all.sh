@@ -1,18 +1,18 @@
 #!/usr/bin/env bash
-# grade_all.sh - grades students' submissions for lab number N. Each submission is
+# grade_all.sh - grades students' submissions for one lab. Each submission is
 # graded in a temporary copy of the lab, outside the project's folder.
 #
-# Usage: grade_all.sh N FOLDER...
+# Usage: grade_all.sh LAB_NUMBER SUBMISSION_FOLDER...
 #
-# N is the lab's number. Each FOLDER holds one student's submission: either the whole
-# lab, or just the edited files, in any subfolder.
+# Each folder holds one student's submission: either the whole lab, or just the edited
+# files, in any subfolder.
 #
 # The script prints one line per student, with the points and the main failure. With
 # JSON=1 in the environment, it prints one JSON object per student instead.
 #
-# The results are also saved in $B/grade/labN, where $B is the build directory. There,
-# points.csv has all students' points. Each student's feedback is saved as text, and as
-# JSON for Gradescope and GitHub Classroom (docs/teaching.md).
+# The results for lab N are also saved in $B/grade/labN, where $B is the build
+# directory. There, points.csv has all students' points. Each student's feedback is
+# saved as text, and as JSON for Gradescope and GitHub Classroom (docs/teaching.md).
 #
 # $MAKE names the make program.
 set -eu
@@ -183,9 +183,8 @@ grade_one() { # number
 
 # ---- Grading all submissions ------------------------------------------------
 
-# Prints one field of a student's grade, which is stored as JSON in file $2. $1 names
-# the field: "points" (the points earned), "of" (the maximum), or "breaks" (the main
-# failure).
+# Prints field $1 of the JSON grade file $2. The field is "points" (points earned), "of"
+# (points possible) or "breaks" (why the student lost points).
 part() { # points|of|breaks result
     case $1 in
     breaks) sed 's/.*"breaks":"\(.*\)","story":.*/\1/; s/\\\(["\\]\)/\1/g' "$2" ;;

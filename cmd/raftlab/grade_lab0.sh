@@ -4,8 +4,8 @@
 #
 # Usage: grade_lab0.sh [--json]
 #
-# A copy of the report is saved for grade_all.sh. It goes in the file lab/told, under
-# the build directory $B.
+# The script also saves the table of points for grade_all.sh, in $B/lab/told. $B is the
+# build directory.
 #
 # Each test in lab.txt checks one rule of the paper, and is worth one point. Two more
 # tests run whole clusters, and are worth seven points together. Do not change that

@@ -5,29 +5,26 @@
 # - The tests of each Raft rule that the student implements.
 # - The tests that catch a known bug in the functions that the student writes.
 #
-# The last two kinds exclude tests of topics that have not been taught yet. The variable
-# `later` holds a pattern for the file names of those tests.
+# Tests of topics that have not been taught yet are left out, unless docs/labs.md names
+# them. The variable `later` is a pattern that matches their file names.
 #
 # Input files, in order:
-# 1. raft/rules.h, which defines all Raft rules.
-# 2. .rules, which names the lab's rules and any extra tests from docs/labs.md.
-# 3. The source files that the student edits, with the solutions removed.
-# 4. The known bugs in tests/mutants/.
-# 5. The test files.
+# - raft/rules.h, which defines a tag (such as RV_2) for each rule of the Raft paper.
+# - The file ".rules", which lists the rule tags and test names chosen for this lab.
+# - The source files that the student edits, with the solutions removed.
+# - The descriptions of known bugs, in tests/mutants/.
+# - The test files.
 
 FILENAME == ".rules" { ours[$1] = 1; next }
 
-# Find the tests that catch mistakes that the student could make, and collect them in
-# killer[].
-#
-# Each .mut file describes a known bug: a correct source line ("find:"), and the tests
-# that fail if that line is wrong ("killed-by:"). The student's files have the solutions
-# removed. So if the line is missing there, the student must write it, and could
-# introduce the bug.
+# Each .mut file describes a known bug, and names the tests that catch it. If the
+# student could introduce that bug, add those tests to killer[].
 FILENAME ~ /\.mut$/ {
     if ($1 == "file:") {
         file = $2
     } else if ($1 == "find:" && (file in is_file)) {
+        # "find:" quotes the source line that the bug changes. If that line was removed
+        # from the student's file, the student must write it and could get it wrong.
         line = file "\n" substr($0, 7)
         can_be_made = !(line in there)
     } else if ($1 == "killed-by:" && can_be_made) {

@@ -1,7 +1,7 @@
 # tree.sh - defines copy_tree(), which copies this tree for a student.
 #
-# Students do not get the known bugs in tests/mutants/, because those files quote the
-# correct code. The documents that describe these bugs are left out too.
+# The copy leaves out tests/mutants/ and the documents about it. That folder holds
+# patches that insert bugs, and they would reveal the correct code.
 #
 # shellcheck shell=sh
 

@@ -278,9 +278,8 @@ enum options_result arguments_parse(int argc, char **argv,
     }
     if (cluster_plugin != NULL && arguments->file_count == 0) {
         arguments->random = true;
-        /* Run the default seeds in a single process, unless --jobs is given.
-         * With several processes, timing would decide which failing seed is
-         * reported first. */
+        /* Without --seeds, run seeds 1 to 300, by default in one process. Every
+         * run then reports the same failing seed first. */
         if (!given.seeds) {
             arguments->seeds = "1..300";
             arguments->jobs = given.jobs ? arguments->jobs : 1;

@@ -247,9 +247,9 @@ void checker_step(struct checker *checker, size_t server_index,
     if (current.commit_index > previous.commit_index) {
         checker_see_commit(checker, server_index, core, previous.commit_index);
     }
-    /* Keep this update after checker_see_commit(), which checks that newly
-     * committed entries are on a majority. The leader committed them under the
-     * old configuration, so the check needs the old one too. */
+    /* Record the server's new configuration only after checker_see_commit().
+     * That function must count majorities in the old configuration, under which
+     * the entries were committed. */
     if (out->config_changed) {
         server->config = *raft_config_of(core);
     }

@@ -2,10 +2,12 @@
  *
  * checker.h - checks Raft's safety properties across a whole cluster.
  *
- * These are the properties that no single server can check. The checker
- * observes every step of every server and remembers the whole history, so it
- * notices when an entry that was once committed disappears. It examines only
- * what a step changed, so long logs do not slow it down.
+ * The checker observes every step of every server, and remembers the whole
+ * history. It examines only what a step changed, so long logs do not slow it
+ * down. A checker is not thread-safe.
+ *
+ * Each property below has a tag that appears in error messages. The tag starts
+ * with the figure or section of the paper.
  *
  *   Fig3:ES    Election Safety: at most one leader per term.
  *   Fig3:LAO   Leader Append-Only: a leader never deletes its own entries.
@@ -15,18 +17,19 @@
  *              of every leader of a later term.
  *   Fig3:SMS   State Machine Safety: all servers apply the same entries, once
  *              each and in order.
+ *
  *   Fig2:PS    A message is sent only after the state it depends on is durable.
  *   Fig2:LDR   A leader's match_index and commit_index are backed by entries
  *              that really are on the servers' disks.
+ *
  *   Sec6:MB.1  A server uses the latest configuration in its log.
- *   Sec7       A snapshot covers only committed entries and holds the
- *              configuration as of its last entry. A newer snapshot never ends
- *              earlier. Installing a snapshot reproduces the state it captured.
+ *   Sec7       A snapshot covers only committed entries, and holds the
+ *              configuration as of its last entry. It covers at least as many
+ *              entries as the server's previous snapshot. Installing it
+ *              reproduces the state that it captured.
  *   Sec8       Reads are linearizable.
  *
- * It also checks that terms, commit_index and last_applied never decrease. A
- * checker is not thread-safe.
- */
+ * In addition, terms, commit_index and last_applied must never decrease. */
 #ifndef RAFTSIM_CHECKER_H
 #define RAFTSIM_CHECKER_H
 
@@ -43,14 +46,11 @@ struct checker *checker_create(void);
 /* Frees the checker. Does nothing if `checker` is NULL. */
 void checker_destroy(struct checker *checker);
 
-/* Limits which violations the checker reports.
+/* Makes the checker report only the properties whose names start with
+ * `properties`, such as "Fig3:". The default, "", selects all. The string must
+ * outlive the checker.
  *
- * `properties` is a name prefix. For example, "Fig3:" selects only the safety
- * properties of Figure 3. The default, "", selects all. The string must outlive
- * the checker.
- *
- * If `allow_votes` is true, the checker also ignores a server that votes twice
- * in one term. */
+ * If `allow_votes` is true, voting twice in one term is not reported. */
 void checker_select_properties(struct checker *checker, const char *properties,
                                bool allow_votes);
 
@@ -82,13 +82,11 @@ void checker_core_aborted(struct checker *checker, size_t server_index,
 void checker_send(struct checker *checker, size_t server_index,
                   const struct raft_message *message);
 
-/* Finds state that a server should have saved before sending message `m`.
- * Figure 2 requires the term, vote and log to be on disk before a server
- * responds (Fig2:PS.1).
+/* Checks that the sender of `m` has saved its term, vote and log, as Figure 2
+ * requires (rule Fig2:PS.1). Returns NULL if so. Otherwise returns a static
+ * string that names what is unsaved, such as "its vote".
  *
- * Returns a static string that names the unsaved state, such as "its vote", or
- * NULL if everything is saved. `core` is the sender's Raft state, or NULL if
- * unavailable. */
+ * `core` is the sender's Raft state, or NULL if unavailable. */
 const char *checker_missing_on_disk(const struct sim_disk *disk,
                                     const struct raft *core,
                                     const struct raft_message *m);

@@ -75,9 +75,8 @@ struct checked_server {
     raft_index last_applied; /* last entry that the state machine applied */
     raft_index last_index;
     raft_index snapshot_index;
-    /* The server's cluster configuration, used to check that committed entries
-     * are on a majority. checker_step() updates it only after that check,
-     * because the entries were committed under the previous configuration. */
+    /* The server's cluster configuration. When this server commits an entry,
+     * the entry must be on a majority of these members. */
     struct raft_config config;
     /* If this server is a leader, its matchIndex for each server id. Otherwise
      * all 0. */

@@ -167,12 +167,10 @@ static bool on_majority(const struct checker *checker,
     return holder_count > voter_count / 2;
 }
 
-/* Every entry acknowledged to a client must be stored on a majority of the
- * servers. The latest committed configuration defines that majority.
+/* This check counts majorities in the latest committed configuration.
  *
- * Once C_old,new is committed, the leader may switch to C_new and commit
- * entries without C_old. So for a committed C_old,new, this check counts only
- * the servers in C_new. */
+ * If that is C_old,new, only the servers in C_new are counted. The leader may
+ * already have moved on to C_new, and committed entries without C_old. */
 raft_index checker_lost_index(const struct checker *checker)
 {
     const struct raft_config *config = &checker->committed_config;

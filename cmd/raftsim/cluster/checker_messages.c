@@ -91,9 +91,9 @@ const char *checker_missing_on_disk(const struct sim_disk *disk,
         return "the state changes that the message depends on";
     }
     if (disk->current_term > m->term) {
-        /* The sender has saved a newer term since it created this message. The
-         * vote or entries in the message may have been saved and then
-         * overwritten, so give the sender the benefit of the doubt. */
+        /* The disk is already in a newer term than the message, so the vote or
+         * entries may have been overwritten. We cannot tell whether they were
+         * saved, so report nothing. */
         return NULL;
     }
     if ((is_reply(m) || vote != RAFT_NO_SERVER) &&
@@ -163,9 +163,9 @@ static void check_match(struct checker *checker,
     }
 }
 
-/* Checks that the follower has entry `match` on disk. Skips a follower that has
- * moved on to a newer term, because a newer leader may have replaced its
- * entries. */
+/* Checks that a follower's disk holds the entry at index `match`, as the leader
+ * believes. The check is skipped if the follower's term is above the leader's,
+ * because a newer leader may have replaced the entry. */
 void checker_see_match(struct checker *checker,
                        const struct checked_server *leader, raft_term term,
                        size_t slot, raft_index match)

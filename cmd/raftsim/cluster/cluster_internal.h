@@ -17,12 +17,12 @@ void cluster_notify(const struct cluster_server *server,
  * server's Raft code to the simulation. */
 struct raft_node_parts cluster_node_parts(struct cluster_server *server);
 
-/* Finishes a raft_node_*() call on a server: applies committed entries, and
- * completes disk writes and snapshots. Work stays pending if the server is set
- * to a slow disk or to manual control.
+/* Call this after a raft_node_*() call, with its result as `error`. Applies
+ * committed entries and completes disk writes, except those that the simulation
+ * delays on purpose.
  *
- * Pass the call's result as `error`. If the disk has failed, stops the server
- * and returns RAFT_EDISK. Otherwise returns `error`. */
+ * Returns `error`. If the disk failed, stops the server and returns RAFT_EDISK
+ * instead. */
 enum raft_error cluster_finish_call(struct cluster_server *server,
                                     enum raft_error error);
 
@@ -33,9 +33,9 @@ void cluster_restore(struct cluster_server *server);
  * received from the leader. `self` is the struct cluster_server. */
 void cluster_on_install(void *self, const struct raft_snapshot *snapshot);
 
-/* Makes one finished snapshot durable, and tells the server's Raft code. If the
- * server has both its own snapshot and one from the leader, its own is
- * chosen. */
+/* Makes one pending snapshot durable, and tells the server's Raft code. If two
+ * are pending, the server's own snapshot goes first, and the one from the
+ * leader waits for the next call. */
 enum raft_error cluster_publish_one(struct cluster_server *server);
 
 /* Stops a running server as in a crash. `torn` selects the pending writes that

@@ -38,9 +38,9 @@ struct machine_plugin {
     /* The message to print if randomized testing finds no failure. */
     const char *verdict;
     const char *program; /* the program's name, from argv[0] */
-    /* Normally NULL. While a failed simulation is being saved as a scenario,
-     * this is the output file. The hooks above then print each client write
-     * there, for the user to read. */
+    /* The scenario file being written to reproduce a failure, or NULL if there
+     * is none. The plugin prints each client write to this file, for the user
+     * to read. */
     FILE *scenario_out;
 };
 

@@ -93,10 +93,10 @@ static int add_write(struct sim_disk *disk, const struct sim_write *write)
     return 0;
 }
 
-/* Returns true if this write should fail because the test has set disk->fails.
+/* Returns true if the test has asked for this write to fail.
  *
- * Only one write fails, and later ones succeed. A buggy server that ignores the
- * error then runs on, and the safety checker can catch it. */
+ * Later writes succeed again. That lets a server that wrongly ignores the error
+ * keep running until it visibly violates safety. */
 static bool consume_failure(struct sim_disk *disk)
 {
     const bool fails = disk->fails;
@@ -411,9 +411,9 @@ const struct raft_entry *sim_disk_entry(const struct sim_disk *disk,
 /* Returns true if the disk has the entry with this index and term, in its log
  * or its snapshot.
  *
- * If the snapshot covers the index, any term matches, because a snapshot does
- * not record each entry's term. The log cannot supply the term either: its
- * entry at that index may be stale. */
+ * If the snapshot covers the index, `term` is ignored, because a snapshot does
+ * not record each entry's term. Do not consult the log then: it may still hold
+ * entries that the snapshot replaced. */
 bool sim_disk_has(const struct sim_disk *disk, raft_index index, raft_term term)
 {
     const struct raft_entry *entry = sim_disk_entry(disk, index);

@@ -98,10 +98,9 @@ struct sim_torn_write {
     /* A crash can interrupt an append midway. This many entries of the
      * interrupted append survive. */
     size_t entries;
-    /* How many pending writes of currentTerm and votedFor survive the crash, in
-     * addition to those counted in `writes`. A real server keeps these two
-     * values in their own file, so they can survive even if earlier log writes
-     * are lost. */
+    /* How many further writes of currentTerm and votedFor survive the crash,
+     * out of order. A real server keeps these values in a separate file, so
+     * they can reach the disk ahead of the log. */
     size_t hard_states;
     /* How many durable entries vanish from the end of the log when the server
      * crashes. This simulates a faulty disk. */
@@ -164,9 +163,9 @@ void sim_snapshot_free(struct sim_snapshot *snapshot);
  * on this disk. */
 struct raft_snapshots sim_snapshots_interface(struct sim_disk *disk);
 
-/* Writes a snapshot that the server has taken, as if to a temporary file. A
- * crash loses it until sim_disk_publish() makes it durable. It replaces any
- * earlier such snapshot. The disk takes ownership of `bytes`. */
+/* Stores the server's new snapshot in disk->taken, replacing any snapshot
+ * there. The snapshot is not durable until sim_disk_publish() is called. The
+ * disk takes ownership of `bytes`. */
 void sim_disk_take_snapshot(struct sim_disk *disk,
                             const struct raft_snapshot *meta, uint8_t *bytes);
 

@@ -16,17 +16,17 @@ enum {
     MAX_COLUMNS = 62,
     EXTRA_COLUMNS = 4,
     /* A long diagram wraps into rows, at the places with the lowest total
-     * penalty. These are the penalties for a break:
-     * - NO_MARK: anywhere but at a section heading.
-     * - IN_EVENT: in the middle of one scenario command.
-     * - ARROW, HEARTBEAT_ARROW: through a message's arrow.
-     * - NEVER: through a heading, a label or a log.
-     *
-     * For comparison, leaving n columns of a row empty costs n * n. */
+     * penalty. Leaving n columns of a row empty has a penalty of n * n. */
+
+    /* The penalty for wrapping anywhere but just before a section heading. */
     NO_MARK = 14 * 14,
+    /* The extra penalty for wrapping in the middle of a scenario event. */
     IN_EVENT = 12 * 12,
+    /* The penalties for wrapping in the middle of a message's arrow. */
     ARROW = 5 * 5,
     HEARTBEAT_ARROW = 2 * 2,
+    /* A penalty so high that the diagram does not wrap there. It protects
+     * headings, labels and drawings of the servers' logs. */
     NEVER = 1000 * 1000,
     /* The width reserved for an event's text label, in columns of the time
      * axis. A label is never split across two rows of the diagram. */
@@ -55,8 +55,7 @@ static long *find_costs(const struct svg *svg, int count)
         costs[event->column] += name == 0 ? NO_MARK : 0;
         for (int k = 1; k * SVG_COLUMN <= name && event->column + k < count;
              k++) {
-            /* Starting a new row here would split a section heading, so give
-             * this position a prohibitive penalty. */
+            /* Keep the diagram from wrapping in the middle of a heading. */
             costs[event->column + k] += NEVER;
         }
         for (int k = event->column + 1; k < event->end; k++) {
@@ -77,9 +76,9 @@ static long *find_costs(const struct svg *svg, int count)
     return costs;
 }
 
-/* Chooses where to wrap the diagram into rows, by dynamic programming. Returns
- * an array that maps the end of each possible row to its best start. Both are
- * positions on the time axis. */
+/* Chooses where to wrap the diagram into rows, so that the total penalty for
+ * the breaks is lowest. Returns an array `breaks`: a row that ends at column
+ * `end` should start at column breaks[end]. */
 static int *find_breaks(const struct svg *svg, int count)
 {
     const int servers = (int)svg->server_count;
@@ -110,9 +109,9 @@ static int *find_breaks(const struct svg *svg, int count)
 
 enum { TOP = 48, MARKS = 22, BELOW_LABELS = 32, BELOW_BARS = 30, GAP = 22 };
 
-/* Returns the width of a diagram row's left margin, which shows the servers'
- * roles and logs. `column` is the position on the time axis at which the row
- * begins. The width is in units of SVG_COLUMN pixels. */
+/* Returns the width, in columns, of the left margin for the diagram row that
+ * starts at `column`. The margin shows each server's role and log at that
+ * moment, so it must fit the longest log. */
 static int prefix_columns_at(const struct svg *svg, int column)
 {
     int widest = 0;
@@ -184,8 +183,9 @@ const struct svg_strip *svg_strip_of(const struct svg *svg, int column)
     const struct svg_strip *strip = svg->strips;
     const struct svg_strip *const last = strip + svg->strip_count - 1;
 
-    /* The arrow of an undelivered message can end past the end of the time
-     * axis. For such a position, return the last row. */
+    /* Find the diagram row that contains `column`. Stop at the last row,
+     * because an undelivered message's arrow can point past the diagram's
+     * end. */
     while (strip < last && strip->end <= column) {
         strip++;
     }

@@ -94,11 +94,16 @@ static bool put_lines(const struct svg *svg, struct lines *lines,
 
 /* ---- Event labels -------------------------------------------------------- */
 
-/* The diagram labels each scenario event with its text and the replies that
- * clients received. A label shows at most MAX_RESULTS replies. A reply of up to
- * SHORT_RESULT bytes stays on one line. The event's text and each reply are cut
- * off at MAX_BYTES each. */
-enum { MAX_RESULTS = 3, SHORT_RESULT = 32, MAX_BYTES = 400 };
+/* Limits for an event's label, which shows the event's text and the results
+ * that clients received. */
+enum {
+    /* A label shows at most this many client results. */
+    MAX_RESULTS = 3,
+    /* Only a result longer than this many bytes may wrap onto several lines. */
+    SHORT_RESULT = 32,
+    /* Each text in a label is cut off after this many bytes. */
+    MAX_BYTES = 400
+};
 
 int svg_draw_event_label(const struct svg *svg, const struct svg_event *event,
                          int x, int y)

@@ -1,13 +1,10 @@
 /* SPDX-License-Identifier: MIT
  *
- * counterexample.c - turns a safety violation found by the model checker into a
- * scenario file. Replays that scenario to confirm the violation.
+ * counterexample.c - writes a scenario file that reproduces a safety violation
+ * found by the model checker. Then replays the file to confirm the violation.
  *
- * The model checker stores states, but not the events between them. Each event
- * is found again by trying all events until one leads to the next state.
- *
- * Scenarios identify messages by their sending order, so that order is tracked
- * here too. */
+ * The model checker stores only states. To recover the event between two
+ * states, we try every event until one fits. */
 #include "cmd/raftsim/model_check/counterexample.h"
 
 #include <errno.h>
@@ -118,10 +115,7 @@ static void print_crash(const struct trace *trace, size_t server_index,
     }
 }
 
-/* Prints a scenario command that makes a server's election timer expire.
- * Normally this is `timeout`, but that command fails unless an election starts.
- * Some servers, such as non-voting members, start none. For them, prints a
- * `tick` command, which only advances the clock. */
+/* Prints a scenario command that makes a server's election timer expire. */
 static void print_timeout(const struct trace *trace,
                           const struct explore_event *event)
 {
@@ -130,6 +124,9 @@ static void print_timeout(const struct trace *trace,
     if (event->sent_count > 0 || to->role != RAFT_FOLLOWER) {
         fprintf(trace->out, "timeout  S%zu", event->server_index + 1);
     } else {
+        /* This server starts no election, for example because it cannot vote.
+         * The `timeout` command would fail, so advance the clock past the
+         * timeout instead. */
         fprintf(trace->out, "tick     S%zu %u at-once", event->server_index + 1,
                 explore_settings(trace->search->model, 1).election_ticks_max);
     }
@@ -305,9 +302,8 @@ void counterexample_print(struct explore_search *search, FILE *out)
     print_setup(search->model, out);
     print_steps(&trace, search->violation_state);
     if (search->depth == 0) {
-        /* The initial state already violates a property, so there is no event
-         * to print. But a replay starts the servers only at its first event,
-         * so supply one. */
+        /* The violation occurs as soon as the servers start. An empty scenario
+         * would never start them, so print one command, `run`. */
         fputs("run\n", out);
     } else {
         print_at_server(&trace, &search->violation_event);
@@ -316,10 +312,9 @@ void counterexample_print(struct explore_search *search, FILE *out)
 
 /* ---- Replaying the counterexample ---------------------------------------- */
 
-/* Returns a phrase that says whether the simulator reproduced the model
- * checker's `violation`. `result` and `text` come from replaying the
- * counterexample in the simulator. The replay must fail on the property that
- * `violation` names. */
+/* Returns a phrase that says whether replaying the counterexample reproduced
+ * `violation`. `result` is the replay's outcome, and `text` is its error
+ * message. */
 static const char *verdict(enum player_result result, const char *text,
                            const char *violation)
 {

@@ -47,8 +47,9 @@ struct executor {
     /* The server's role after the last input that it processed. */
     enum raft_role role;
     struct explore_log machine; /* the state machine: all applied entries */
-    /* The applied entries in a snapshot received from the leader. They become
-     * the server's state machine when the snapshot is installed. */
+    /* The state machine contents from the leader's snapshot, held here until
+     * the snapshot is installed. The model checker's state machine is just a
+     * list of applied entries. */
     struct explore_log restored;
     size_t sent_count;
     /* The messages sent during the event, in sending order. */

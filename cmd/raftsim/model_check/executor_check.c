@@ -78,9 +78,8 @@ static bool is_latest(const struct executor *executor,
     if (at > 0) {
         code = log->payloads[at - 1];
     } else if (explore_changes_members(executor->model)) {
-        /* The log has no configuration entry yet, so expect the empty
-         * configuration. It has the lowest configuration code,
-         * STATE_CODEC_FIRST_CONFIG. */
+        /* The log has no configuration entry yet, so expect a configuration
+         * with no members. This constant is its encoding. */
         code = STATE_CODEC_FIRST_CONFIG;
     }
     return config->index == at &&

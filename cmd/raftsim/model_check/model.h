@@ -43,11 +43,8 @@ struct explore_model {
     uint8_t servers; /* number of servers, 2 or 3; 0 means 3 */
     /* The initial members as a mask, such as S1 | S2; 0 means all servers. */
     uint8_t members;
-    /* The new set of members for each successive membership change, as a bit
-     * mask such as S1 | S2. Unused elements are 0.
-     *
-     * If there are any changes, the initial configuration is stored in the log,
-     * as entry 1. */
+    /* The membership changes to make, in order. Each element is the new set of
+     * members, as a bit mask such as S1 | S2. Unused elements are 0. */
     uint8_t changes[EXPLORE_MAX_CHANGES];
     uint8_t snapshots; /* maximum number of snapshots, over all servers */
     bool two_chunks;   /* send a snapshot in two chunks instead of one */

@@ -56,9 +56,9 @@ void explore_print_bounds(const struct explore_model *model, FILE *out)
     fields_print_options(out, &others, ",");
 }
 
-/* The model checker can send a snapshot in two chunks. When the simulator
- * replays such a counterexample, it must use two chunks too. The simulator's
- * snapshots are 61 to 120 bytes long, so this chunk size splits each in two. */
+/* The snapshot chunk size for replaying a counterexample that needs two chunks.
+ * Snapshots in a replay are 61 to 120 bytes long, so this size splits each in
+ * two. */
 enum { PLAYER_CHUNK_BYTES = 60 };
 
 void explore_print_options(const struct explore_model *model, FILE *out)

@@ -126,12 +126,14 @@ static struct raft_config in_force(const struct state_tables *tables,
                       : state_codec_decode_config(log->payloads[count - 1]);
 }
 
-/* One event can both commit entries and change the leader's configuration from
- * `before` to `now`. Which configuration must supply the quorum?
+/* Returns true if entry `i` of `log` is on a quorum of disks. The leader may
+ * commit entries and change its configuration in a single step, so two
+ * configurations can apply.
  *
- * Suppose that `before` is stored in log entry 5. The leader may append `now`
- * only after entry 5 is committed. Entries 1 to 5 therefore need a quorum of
- * `before`. For later entries, a quorum of either configuration is accepted. */
+ * Suppose that the old configuration is in entry 5. The leader had to commit
+ * entry 5 before changing it, so entries 1 to 5 need the old quorum. Later
+ * entries may have been committed before or after the change, so either quorum
+ * will do. */
 bool safety_is_on_quorum(const struct state_tables *tables,
                          const struct explore_server_change *change,
                          const struct explore_log *log, size_t i)
@@ -196,11 +198,8 @@ void safety_check_new_leader(const struct state_tables *tables,
     history->leader_logs[is->term] = (uint16_t)(is->log + 1);
 }
 
-/* Checks an entry when it is first committed. The entry must be on a quorum of
- * disks.
- *
- * Delayed replies can let an old leader commit an entry after newer leaders
- * have been elected. Those newer leaders must have the entry too (Leader
+/* Checks an entry that no server has committed before. The entry must be on a
+ * quorum of disks, and in the log of every leader of a later term (Leader
  * Completeness). */
 static void check_first_commit(const struct state_tables *tables,
                                const struct explore_server_change *change,
@@ -217,6 +216,8 @@ static void check_first_commit(const struct state_tables *tables,
                  "committed entry %zu, which is not on a majority of disks",
                  change->server_index + 1, i + 1);
     }
+    /* Leaders of later terms may already exist, because an old leader can still
+     * commit an entry when delayed replies reach it. */
     for (unsigned term = in_term + 1u; term <= EXPLORE_MAX_TERMS; term++) {
         struct explore_log leader;
 

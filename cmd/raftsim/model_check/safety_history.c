@@ -13,7 +13,7 @@
 
 enum { SEED_HISTORY = 3, TERM_COUNT = EXPLORE_MAX_TERMS + 2 };
 
-/* ---- The table of distinct histories of leaders and commits -------------- */
+/* ---- Functions that store and look up safety_history records ------------- */
 
 static void note_hashes(struct safety_histories *histories, uint32_t number,
                         const struct safety_history *history)
@@ -93,9 +93,8 @@ size_t safety_history_memory(const struct safety_histories *histories)
 
 /* ---- Forgetting old terms ------------------------------------------------ */
 
-/* Returns the lowest current term of any server, in memory or on disk. No
- * server can return to a term below the result, so facts about those terms can
- * be forgotten. */
+/* Returns the lowest current term among all servers. Terms on disk count too,
+ * because a crash takes a server back to the term on its disk. */
 static uint8_t lowest_term(const struct state_tables *tables,
                            const uint32_t servers[EXPLORE_SERVERS])
 {
@@ -125,18 +124,17 @@ static uint32_t clear(struct safety_histories *histories, uint32_t number,
             history.leaders[term] = 0;
         }
         if (term <= lowest) {
-            /* A leader's log is saved only to check entries that a leader of an
-             * older term commits late (Leader Completeness). No server is in an
-             * older term any more, so the log can be forgotten. */
+            /* Forget the log of this term's leader. It was kept to check that
+             * it contains the entries committed in earlier terms. Those terms
+             * are over on every server, so they can commit nothing more. */
             history.leader_logs[term] = 0;
         }
     }
     for (size_t i = 0; i < EXPLORE_MAX_LOG; i++) {
         if (history.commit_terms[i] < lowest) {
-            /* The Leader Completeness check asks only whether the commit term
-             * is below a new leader's term. All servers are already in later
-             * terms, so the answer will always be yes. Storing 0 gives the same
-             * answer. */
+            /* Every future leader must have this entry, so it no longer matters
+             * in which term it was committed. Erase the term, so that states
+             * that differ only in it are searched once. */
             history.commit_terms[i] = 0;
         }
     }

@@ -1,14 +1,11 @@
 /* SPDX-License-Identifier: MIT
  *
- * safety_history.h - what the model checker remembers about the past, in order
- * to check the safety properties of Figure 3:
- * - Who was the leader of each term.
- * - Which log each leader had when elected.
- * - In which term each entry was committed.
+ * safety_history.h - what the model checker remembers about past leaders and
+ * commits, in order to check the safety properties of Figure 3.
  *
- * Once all servers are past a term, it can have no more elections or commits,
- * so its details are erased. States that differ only in those details become
- * equal, which keeps the search small. */
+ * A term's details are erased once every server has reached a later term. No
+ * check needs them any more, and keeping them would multiply the states to
+ * search. */
 #ifndef RAFTSIM_MODEL_CHECK_SAFETY_HISTORY_H
 #define RAFTSIM_MODEL_CHECK_SAFETY_HISTORY_H
 
@@ -17,20 +14,19 @@
 /* The elections and commits that led to a cluster state. This struct must have
  * no padding, because it is compared as raw bytes. */
 struct safety_history {
-    /* For each term, the id of its leader, or 0 if it had none. Used to detect
-     * a second leader in the same term. Reset to 0 once all servers are in
-     * later terms. */
+    /* The id of each term's leader, used to detect a second leader. 0 means
+     * that the term had no leader, or is too old to matter. */
     uint8_t leaders[EXPLORE_MAX_TERMS + 1];
-    /* For each log entry, the term in which it was committed. Used to check
-     * that leaders of later terms have the entry. Reset to 0 once all servers
-     * are in later terms; the check then still applies to every new leader. */
+    /* The term in which each log entry was committed. Leaders of later terms
+     * must have the entry. For a committed entry, 0 means that every future
+     * leader must have it. */
     uint8_t commit_terms[EXPLORE_MAX_LOG];
-    /* For each term, the leader's log at the time of its election. 0 means that
-     * no log is recorded. Any other value n refers to log n - 1 in the table
-     * state_tables.logs. */
+    /* The log that each term's leader had when elected, or 0 if not recorded.
+     * To get the entries, subtract 1 and pass the result to
+     * state_tables_log(). */
     uint16_t leader_logs[EXPLORE_MAX_TERMS + 1];
-    /* The id, in the table state_tables.logs, of the list of all entries
-     * committed so far. */
+    /* Identifies the entries committed so far. To get the entries, pass this
+     * number to state_tables_log(). */
     uint16_t committed;
 };
 
@@ -38,25 +34,27 @@ struct safety_histories {
     struct intern bytes;
     uint64_t (*hashes)[EXPLORE_PERMUTATIONS];
     size_t hash_capacity;
-    /* Cached results of clear(), which erases obsolete terms from a struct
-     * safety_history. There is one element for each pair of arguments: a
-     * history's id, and the lowest term of any server. It holds the result + 1,
-     * or 0 if not yet computed. */
+    /* A cache for clear() in safety_history.c, indexed by that function's
+     * arguments. An element is 0 if not computed yet, and otherwise the return
+     * value plus 1. */
     uint32_t *cleared;
     size_t cleared_capacity;
 };
 
-/* How an event changed one server. A server's state is given as an index into
- * state_tables.servers. */
+/* Describes one step of the model checker, in which one server changed state.
+ */
 struct explore_server_change {
-    const uint32_t *servers; /* every server's state after the event */
-    size_t server_index;     /* the server that changed */
-    uint32_t was;            /* that server's state before the event */
+    /* Every server's new state, as indexes into state_tables.servers. */
+    const uint32_t *servers;
+    /* Which server changed state, as a position in `servers`. */
+    size_t server_index;
+    /* The changed server's old state, as an index into state_tables.servers. */
+    uint32_t was;
 };
 
-/* Adds the search's first history (record of past leaders and commits) to the
- * table `histories`. Returns the new history's id. Pass NULL as initial_history
- * to start with an empty history; only tests pass anything else. */
+/* Stores the initial record of leaders and commits in `histories`, and returns
+ * the id under which it is stored. Pass NULL as initial_history for an empty
+ * record; only tests pass anything else. */
 uint32_t safety_history_initial(struct safety_histories *histories,
                                 struct state_tables *tables,
                                 const struct safety_history *initial_history);
@@ -67,11 +65,12 @@ void safety_history_free(struct safety_histories *histories);
 /* Returns the number of bytes that `histories` has allocated. */
 size_t safety_history_memory(const struct safety_histories *histories);
 
-/* Checks the safety properties after an event has changed one server, and
+/* Checks the safety properties after one server has changed state, and
  * describes any failure in `violation`.
  *
- * Also adds the event to the history of past leaders and commits. Pass the old
- * history's id as `number`. Returns the new history's id. */
+ * `histories` stores records of past leaders and commits, each under an id.
+ * `number` is the id of the record before the change. Returns the id of the
+ * record after it. */
 uint32_t safety_history_after(struct safety_histories *histories,
                               struct state_tables *tables, uint32_t number,
                               const struct explore_server_change *change,

@@ -49,19 +49,19 @@ enum explore_event_type {
 struct explore_event {
     enum explore_event_type type;
     size_t server_index; /* for EXPLORE_AT_SERVER: the server that acts */
-    /* Which event occurred. If a message was delivered, dropped or duplicated,
-     * this is its index in the table of messages. Other events, such as
-     * timeouts, are encoded by the macro EXPLORE_EVENT(). */
+    /* The details of the event. For an event that concerns a message, this is
+     * an index into state_tables.messages. For any other event, such as a
+     * timeout, it is a value built by EXPLORE_EVENT(). */
     uint32_t event;
-    /* If a server handled the event, the id of that server's new state. The id
-     * is an index into the table of all server states seen so far. */
+    /* The acting server's new state, as an index into state_tables.servers.
+     * Used only if `type` is EXPLORE_AT_SERVER. */
     uint32_t to;
     size_t sent_count;
     /* The messages that the server sends, as indexes into
      * state_tables.messages. */
     const uint16_t *sent;
-    /* Bit i is set if message sent[i] entered the network. The number of
-     * messages in flight is limited, and the excess ones are lost. */
+    /* A full network loses some of the messages that the server sends. Bit i of
+     * this mask is set if the i-th message was not lost. */
     uint32_t kept;
 };
 

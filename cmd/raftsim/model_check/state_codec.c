@@ -237,12 +237,9 @@ static void disk_fields(struct image *im, struct sim_disk *disk)
 
 /* ---- Servers ------------------------------------------------------------- */
 
-/* Sorts a server's queued outgoing messages by receiver id, so that equivalent
- * queues get the same encoding. Messages to the same receiver keep their order,
- * because that order affects behavior.
- *
- * The model checker also encodes states with the server ids swapped, to detect
- * symmetric states. In that case, the sort uses the swapped ids. */
+/* Fills `order` with the positions of the queued outgoing messages, sorted by
+ * receiver. Equivalent queues then get the same encoding. The sort must be
+ * stable, because the order of messages to one receiver affects behavior. */
 static void order_held(const struct image *im, const struct raft_held *held,
                        size_t order[STATE_CODEC_MAX_HELD])
 {
@@ -316,17 +313,15 @@ size_t state_codec_encode_server(const struct decoded_server *server,
     return im.offset;
 }
 
-/* Wraps the decoded Raft state `core` in a new raft_node, the layer that
- * connects it to the disk and network. The caller must still decode the node's
- * queue of outgoing messages. Nothing else in a node lasts from one event to
- * the next. */
+/* Returns a new raft_node that wraps the decoded Raft state `core`. To complete
+ * the node, the caller only has to decode its queue of outgoing messages. */
 static struct raft_node *node_around(struct raft *core)
 {
     struct raft_node *node = sim_calloc(1, sizeof(*node));
 
     node->core = core;
-    /* No entries are waiting to be applied. That is expressed as apply_next >
-     * apply_last, and the allocation has zeroed apply_last. */
+    /* Make the range of entries to apply empty: from 1 (apply_next) to 0
+     * (apply_last). */
     node->apply_next = 1;
     return node;
 }

@@ -45,17 +45,16 @@ struct decoded_message {
 struct decoded_server {
     raft_server_id id;
     struct raft_node *node; /* NULL while the server is down */
-    /* The server's disk. Saving and restoring a server renumbers the disk's
-     * pending writes from 1. */
+    /* The server's disk. Encoding renumbers its pending writes from 1, so that
+     * equal states look the same however many writes came before. */
     struct sim_disk disk;
 };
 
 /* Encodes a message into `bytes`, and returns the encoded length. `bytes` must
  * have room for STATE_CODEC_MAX_BYTES.
  *
- * `renamed` swaps server ids, which lets the model checker detect symmetric
- * states. Each id is encoded as renamed[id]. Ids start at 1, so the array needs
- * EXPLORE_SERVERS + 1 elements. Pass NULL to keep the ids. */
+ * If `renamed` is not NULL, each server id is encoded as renamed[id]. The array
+ * must have EXPLORE_SERVERS + 1 elements. */
 size_t state_codec_encode_message(const struct raft_message *message,
                                   const raft_server_id *renamed,
                                   uint8_t *bytes);

@@ -12,12 +12,11 @@
 
 /* ---- Configurations ------------------------------------------------------ */
 
-/* A server's place in a configuration. It is not a member (ABSENT), a
- * non-voting member (LEARNER), or a voter in C_old, C_new or both. PARTS is the
- * number of these cases, five.
+/* The five roles that a server can have in a configuration: non-member,
+ * non-voting member, voter in C_old, voter in C_new, and voter in both.
  *
- * A configuration is encoded as a base-5 number, with one such digit per
- * server. */
+ * A configuration is encoded as a base-5 number, with one digit for each
+ * server's role. */
 enum part { ABSENT, LEARNER, IN_OLD, IN_NEW, IN_BOTH, PARTS };
 
 enum { CONFIG_CODES = PARTS * PARTS * PARTS };

@@ -4,11 +4,7 @@
  * whole logs from them.
  *
  * In the model checker, a snapshot is simply the list of applied entries. The
- * safety checks can therefore examine whole logs, even after compaction.
- *
- * A snapshot's first half holds the entries' terms, and its second half their
- * contents. The halves can be sent separately. Each snapshot has a checksum, to
- * catch a follower that joins halves of different snapshots. */
+ * safety checks can therefore examine whole logs, even after compaction. */
 #include <string.h>
 
 #include "cmd/raftsim/cluster/sim_memory.h"
@@ -17,6 +13,8 @@
 
 /* ---- Snapshot contents --------------------------------------------------- */
 
+/* A snapshot has two halves, so that it can be sent in two chunks. The first
+ * half holds the entries' terms, and the second half their contents. */
 uint8_t *state_codec_take_snapshot(const struct explore_log *state,
                                    struct raft_snapshot *meta)
 {
@@ -25,13 +23,15 @@ uint8_t *state_codec_take_snapshot(const struct explore_log *state,
 
     bytes[0] = (uint8_t)meta->config.index;
     memcpy(bytes + 1, state->terms, EXPLORE_MAX_LOG);
-    /* Index 0 means that the cluster's membership never changes. The snapshot
-     * then has no need to store the configuration. */
+    /* Store the configuration only if it came from a log entry. Otherwise the
+     * membership is fixed, and every server already knows it. */
     if (meta->config.index > 0) {
         second[0] = state_codec_encode_config(&meta->config, NULL);
     }
     memcpy(second + 1, state->payloads, EXPLORE_MAX_LOG);
     meta->byte_count = STATE_CODEC_SNAPSHOT_BYTES;
+    /* The checksum catches a follower that joins chunks of two different
+     * snapshots. */
     meta->checksum =
         (uint32_t)explore_hash(bytes, STATE_CODEC_SNAPSHOT_BYTES, 0);
     return bytes;
@@ -146,12 +146,8 @@ void state_codec_core_log(const struct decoded_server *server, raft_index last,
     }
 }
 
-/* Rebuilds the whole log from a disk. The model checker's snapshots list all
- * compacted entries, so those come first, followed by the rest of the log on
- * disk.
- *
- * The log on disk is ignored if it conflicts with the snapshot or ends too
- * early. A restarting server would discard it too. */
+/* Rebuilds a server's whole log from its disk: first the entries in the
+ * snapshot, and then the log entries that follow them. */
 void state_codec_disk_log(const struct sim_disk *disk, struct explore_log *log)
 {
     const struct raft_snapshot *meta = &disk->snapshot.meta;
@@ -161,6 +157,8 @@ void state_codec_disk_log(const struct sim_disk *disk, struct explore_log *log)
     state_codec_snapshot_state(&disk->snapshot, log);
     if (disk->log_base != meta->last_index &&
         (at_last == NULL || at_last->term != meta->last_term)) {
+        /* The log does not continue from the snapshot's last entry. Ignore the
+         * log, as a restarting server would. */
         return;
     }
     for (raft_index index = meta->last_index + 1; index <= last; index++) {

@@ -40,17 +40,17 @@ struct explore_server {
     uint8_t disk_term;
     uint8_t role; /* an enum raft_role, or EXPLORE_DOWN */
     uint8_t write_count;
-    /* The number of entries at risk of a torn write, in which a crash saves
-     * only the first few. This is the size of the oldest pending disk write, or
-     * 0 if that write is not an append. */
+    /* The number of entries in the append that the disk will complete next. A
+     * crash may save only some of them. 0 if the next write is not an
+     * append. */
     uint8_t torn_entries;
-    /* The number of pending disk writes of currentTerm and votedFor. If it is
-     * 2, the search tries crashes in which 0, 1 or 2 of them survive. */
+    /* How many writes of the hard state (currentTerm and votedFor) are pending.
+     * A crash may save any number of them, from none to all. */
     uint8_t torn_states;
     /* True if entries were applied since the last snapshot. */
     bool can_snapshot;
-    /* True if a snapshot is fully written, but still has to be published (made
-     * durable) in a separate event. */
+    /* True if the server has a complete snapshot that is not durable yet.
+     * Publishing the snapshot makes it durable. */
     bool can_publish;
 };
 
@@ -103,13 +103,13 @@ struct state_tables {
     struct intern transition_keys;
     struct explore_transition *transitions;
     size_t transition_capacity;
-    /* The ids of the messages that servers sent, for all cached events. The
-     * messages of one event are adjacent. An id is an index into `messages`. */
+    /* Lists of outgoing messages, stored back to back, one list for each
+     * element of `transitions`. Each message is an index into `messages`. */
     uint16_t *sent;
     size_t sent_count;
     size_t sent_capacity;
-    /* If true, the Raft code handles every event anew, even if the outcome is
-     * already in `transitions`. Only tests use this flag. */
+    /* If true, always run the Raft code instead of reusing a cached result.
+     * Only tests set this flag. */
     bool no_cache;
 };
 

@@ -47,11 +47,11 @@ static size_t bit_count(uint32_t bits)
     return count;
 }
 
-/* Generates the successor states in which an event's outgoing messages are in
- * flight. Normally there is one such state.
+/* Adds the messages that a server has just sent to the network, and visits the
+ * resulting state.
  *
- * The model checker limits the number of messages in flight, and any excess is
- * lost. There is then one successor for each choice of messages to lose. */
+ * If the network has no room for them all, some are lost. Every choice of lost
+ * messages is then visited as a separate state. */
 static bool send_all_ways(const struct visit *visit,
                           struct explore_event *event,
                           const struct explore_state *next)
@@ -180,9 +180,8 @@ static bool heartbeat(const struct visit *visit, size_t server_index)
 
 /* Generates a successor state for every way in which the server can crash.
  *
- * A crash can leave an append half-written. It is enough to try this for the
- * oldest pending write. Each newer write becomes the oldest in some later
- * state, and is tried there. */
+ * Only the oldest pending disk write is cut short here. A crash during a later
+ * write is tried in another state, where the earlier writes have completed. */
 static bool crash(const struct visit *visit, size_t server_index)
 {
     const struct explore_server server =

@@ -3,13 +3,9 @@
  * chaos_clients.c - the simulated clients that write and read during a random
  * run.
  *
- * A client retries a write if it times out or its server stops. Both attempts
- * may then take effect. The linearizability checker must tell them apart, so
- * each attempt writes its own value. For example, "17.2" is the second attempt
- * at write 17.
- *
- * Clients with a session (section 8) are the exception. They retry with the
- * same value, and the servers must apply it at most once. */
+ * Each write stores a unique value, so that the linearizability checker can
+ * tell which write a read saw. Without a session (section 8), a retry counts as
+ * a separate write, because both attempts may take effect. */
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -42,8 +38,7 @@ static uint64_t session_of(const struct chaos *chaos,
 }
 
 /* Builds the client's next command: a write, a retry, or a request to open a
- * session. `pair` is a buffer that receives the write as "key=value". For
- * example, "k1=17.2" is the second attempt at write 17, to key k1. */
+ * session. The text of a write is stored in `pair`, as "key=value". */
 static struct sim_put next_command(struct chaos *chaos,
                                    struct chaos_client *client,
                                    char pair[MAX_PAIR_BYTES])
@@ -54,6 +49,8 @@ static struct sim_put next_command(struct chaos *chaos,
         return (struct sim_put){.session = session};
     }
     if (client->state == CLIENT_RETRYING && session != 0) {
+        /* A client with a session resends the same value. The servers must
+         * apply it at most once (section 8). */
         chaos_count(chaos, CHAOS_REPEATED);
     } else if (client->state == CLIENT_RETRYING &&
                client->attempt < MAX_ATTEMPTS) {
@@ -64,6 +61,8 @@ static struct sim_put next_command(struct chaos *chaos,
         client->number = ++chaos->last_number;
         client->attempt = 1;
     }
+    /* Make the value unique: the write's serial number, a dot, and the attempt
+     * number. */
     snprintf(pair, MAX_PAIR_BYTES, "k%u=%llu.%u", client->key,
              (unsigned long long)client->number, client->attempt);
     if (client->state != CLIENT_RETRYING || session == 0) {
@@ -73,13 +72,12 @@ static struct sim_put next_command(struct chaos *chaos,
     return (struct sim_put){session, session == 0 ? 0 : client->number, pair};
 }
 
-/* Makes the client retry after an attempt to write has definitely failed.
- *
- * Also tells the linearizability checker that no read may return the failed
- * value. That step is skipped for a client with a session. All its attempts
- * carry the same value, and an earlier one may have succeeded. */
+/* Makes the client retry after an attempt to write has definitely failed. */
 static void try_again(struct chaos *chaos, struct chaos_client *client)
 {
+    /* Tell the linearizability checker that no read may return the failed
+     * value. A client with a session is exempt: it resends the same value, so
+     * an earlier attempt may have stored it. */
     if (session_of(chaos, client) == 0) {
         history_write_rejected(chaos->history, client->operation);
     }
@@ -110,10 +108,8 @@ static void reject_write(struct chaos *chaos, struct chaos_client *client)
 static void check_already_applied(struct chaos *chaos,
                                   struct chaos_client *client);
 
-/* Collects one write from each client in `clients`, and sends the writes to the
- * server as one batch. Returns true if the server accepted the batch. If
- * handling the batch stops the server, chaos_on_event() makes the clients
- * retry. */
+/* Sends the server one batch of writes, with one write from each client in
+ * `clients`. Returns true if the server accepted the batch. */
 static bool write_batch(struct chaos *chaos, size_t server_index,
                         struct chaos_client *clients[], size_t count,
                         raft_index *first_index)
@@ -215,11 +211,9 @@ static void answer(struct chaos *chaos, struct chaos_client *client,
     }
 }
 
-/* Gives the client its result if its new write has already been applied.
- *
- * A server can apply a write before the call that submits it returns.
- * chaos_on_event(), which normally delivers results, misses such a write,
- * because the client does not know its log index yet. */
+/* Gives the client its result if the server applied the write during the call
+ * that submitted it. chaos_on_event() misses that case, because the write's log
+ * index is known only after the call returns. */
 static void check_already_applied(struct chaos *chaos,
                                   struct chaos_client *client)
 {
@@ -252,8 +246,8 @@ void chaos_on_event(void *self, const struct sim_event *event)
     struct chaos *chaos = self;
 
     if (event->what == SIM_SENT || event->what == SIM_STEPPED) {
-        /* These events cannot end a client's wait. Only an applied entry, an
-         * installed snapshot or a stopped server can. */
+        /* A sent message or a Raft step tells the clients nothing about the
+         * outcome of their writes. */
         return;
     }
     if (event->what == SIM_INSTALLED) {
@@ -283,8 +277,8 @@ void chaos_on_event(void *self, const struct sim_event *event)
 
 /* ---- Reading ------------------------------------------------------------- */
 
-/* Converts a stored value to an integer for the linearizability checker. For
- * example, "17.2" (write 17, attempt 2) becomes 17 * 256 + 2. */
+/* Converts a value that a client wrote into an integer for the linearizability
+ * checker. Values have the form "A.B", which becomes A * 256 + B. */
 static uint64_t value_of(const char *text)
 {
     char *end;

@@ -99,9 +99,8 @@ void chaos_repair(struct chaos *chaos, size_t server_index)
     struct chaos_server *server = &chaos->servers[server_index];
 
     if (chaos->driver.cluster->servers[server_index].disk.fails) {
-        /* The server's next disk write is set to fail, but the server should be
-         * free of faults from now on. A crash cancels that failure, so crash
-         * the server here and restart it below. */
+        /* A disk failure is still scheduled for this server. Cancel it by
+         * crashing the server, which is restarted below. */
         driver_crash(&chaos->driver, server_index, NULL);
     }
     driver_disk_immediate(&chaos->driver, server_index);

@@ -76,12 +76,12 @@ static bool take_snapshot(struct chaos *chaos, size_t server_index)
     return true;
 }
 
-/* ---- Fault sequence: a snapshot overtakes delayed AppendEntries ---------- */
+/* ---- Faults that deliver a snapshot ahead of earlier entries ------------- */
 
 /* Starts a sequence of faults that makes a follower install a snapshot of
  * entries that it already has (Figure 13, rule 6):
- * 1. Delay the AppendEntries to one follower.
- * 2. Wait until the leader has sent that follower a snapshot instead.
+ * 1. Delay the AppendEntries to one follower, so that it falls behind.
+ * 2. Compact the leader's log, so that the leader must send a snapshot.
  * 3. Deliver the delayed entries.
  * 4. Let the follower finish storing the snapshot. */
 static void start_snapshot_race(struct chaos *chaos, size_t leader)
@@ -145,7 +145,7 @@ static bool step_snapshot_race(struct chaos *chaos)
     return true;
 }
 
-/* ---- Fault sequence: a partitioned leader changes the membership --------- */
+/* ---- Faults that partition a leader during a membership change ----------- */
 
 /* Tests that installing a snapshot discards a stale configuration (Figure 13,
  * rules 7 and 8). The leader appends a configuration entry, and is partitioned
@@ -193,7 +193,7 @@ static bool step_isolated_change(struct chaos *chaos)
     return true;
 }
 
-/* ---- Fault sequence: an abandoned leadership transfer takes effect ------- */
+/* ---- Faults that delay a handover of leadership -------------------------- */
 
 /* Starts a sequence of faults that tests for stale reads after a failed
  * leadership transfer (Raft dissertation, section 6.4):
@@ -201,8 +201,8 @@ static bool step_isolated_change(struct chaos *chaos)
  * 2. That message is delayed until the leader has abandoned the transfer.
  * 3. The follower is elected, without the old leader's knowledge.
  *
- * If the old leader still trusted its read lease, it would now serve stale
- * data. */
+ * The old leader must not serve reads on its own now, because its data may be
+ * stale. */
 static void start_late_transfer(struct chaos *chaos, size_t leader)
 {
     const size_t other = pick_other(chaos, leader);
@@ -238,17 +238,15 @@ static bool step_late_transfer(struct chaos *chaos)
     return true;
 }
 
-/* ---- Fault sequence: a deposed leader is asked to serve reads ------------ */
+/* ---- Faults that send reads to a deposed leader -------------------------- */
 
-/* Starts a sequence of faults that tests leader leases. A lease lets a leader
- * serve reads without contacting its followers, and their replies renew it.
- * Replies that arrive very late must not.
+/* Starts a sequence of faults that tempts a deposed leader to serve stale
+ * reads. Late replies from followers must not convince it that it still leads.
  *
+ * The steps are:
  * 1. Delay the messages to the leader, and cut its outgoing links.
  * 2. Wait for a new leader to commit a write.
- * 3. Send the old leader a read, the delayed replies, and another read.
- *
- * Neither read may return stale data. */
+ * 3. Send the old leader a read, the delayed replies, and another read. */
 static void start_lease(struct chaos *chaos, size_t leader)
 {
     raft_index index;
@@ -259,10 +257,8 @@ static void start_lease(struct chaos *chaos, size_t leader)
     }
 }
 
-/* Cuts the leader's outgoing links. Half of the time, also restarts a follower.
- * The follower forgets when it last heard from the leader, and may get a
- * shorter election timeout. Even so, it must not be elected before the leader's
- * read lease expires. */
+/* Cuts the leader's outgoing links. Half of the time, also restarts a
+ * follower. */
 static void mute_leader(struct chaos *chaos)
 {
     struct chaos_fault_script *fault_script = &chaos->fault_script;
@@ -273,6 +269,9 @@ static void mute_leader(struct chaos *chaos)
                        MAX_ELECTION_TIMEOUTS *
                            chaos->settings.election_ticks_max);
     if (sim_random_chance(&chaos->random, 500) && chaos_is_up(chaos, other)) {
+        /* A restarted follower forgets that it recently heard from the leader.
+         * Test that it still cannot be elected while the old leader is serving
+         * reads on its own. */
         chaos_crash(chaos, other);
         chaos_restart(chaos, other);
     }
