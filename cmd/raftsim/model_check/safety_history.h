@@ -41,8 +41,7 @@ struct safety_histories {
     size_t cleared_capacity;
 };
 
-/* Describes one step of the model checker, in which one server changed state.
- */
+/* One step of the model checker, in which one server changed state. */
 struct explore_server_change {
     /* Every server's new state, as indexes into state_tables.servers. */
     const uint32_t *servers;
