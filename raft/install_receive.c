@@ -124,13 +124,7 @@ static void tell_leader(struct raft *r, raft_index last_index,
 
 /* Installs a received snapshot (Figure 13, rules 6 to 8). If our log has the
  * snapshot's last entry, we keep the entries after it. Otherwise we discard the
- * whole log.
- *
- * Unlike Figure 13, we load the snapshot into the state machine in both cases.
- * The snapshot may replace entries that we have not applied yet.
- *
- * We also adopt the snapshot's configuration, unless the kept entries contain a
- * newer one. */
+ * whole log. */
 static void install(struct raft *r, const struct raft_snapshot *s,
                     struct raft_effects *out)
 {
@@ -143,27 +137,30 @@ static void install(struct raft *r, const struct raft_snapshot *s,
     } else {
         raft_reset_log(r, out);
     }
+    /* Unlike Figure 13, load the snapshot into the state machine even if we
+     * kept the log. Compaction may have deleted entries that we never
+     * applied. */
     rule(out, IS_8);
     raft_advance_to_snapshot(r);
     out->install = true;
+    /* Adopt the snapshot's configuration, unless our log has a newer one. */
     if (!kept || r->config.index < s->config.index) {
         raft_adopt_config(r, &s->config, out);
     }
 }
 
-/* Returns true if a received snapshot is consistent with our log. The check
- * relies on the fact that the snapshot's last entry is committed.
- *
- * Our log must contain that entry if we have committed it too. A leader's log
- * must always contain it (Leader Completeness, Fig3:LC).
- *
- * Otherwise we may lack the entry, so we check only its term. The term must lie
- * between that of our last committed entry and current_term. */
+/* Returns true if a received snapshot is consistent with our log. The
+ * snapshot's last entry is committed, so Leader Completeness (Fig3:LC) applies
+ * to it. */
 static bool continues_log(const struct raft *r, const struct raft_snapshot *s)
 {
     if (s->last_index <= r->commit_index || r->role == RAFT_LEADER) {
+        /* We have committed this far, or we are the leader. Either way, our log
+         * must have the snapshot's last entry. */
         return raft_log_has(&r->log, s->last_index, s->last_term);
     }
+    /* We may lack the snapshot's last entry, so check only that its term is
+     * plausible. */
     return s->last_term <= r->current_term &&
            s->last_term >= raft_log_term_at(&r->log, r->commit_index);
 }
@@ -187,8 +184,7 @@ enum raft_error raft_on_snapshot_stored(struct raft *r,
         return RAFT_EINVALID;
     }
     if (got.last_index <= stored->last_index) {
-        /* Stop expecting chunks. This is skipped if the leader has already
-         * begun to send a newer snapshot than the one just stored. */
+        /* We are not receiving a newer snapshot, so expect no more chunks. */
         r->receiving = (struct raft_receiving){0};
     }
     if (!rule_if(out, IS_5, stored->last_index > r->last_applied)) {

@@ -27,12 +27,9 @@
 
 /* ---- The timeout for acknowledging a snapshot chunk ---------------------- */
 
-/* sending.ticks_left counts down while the leader waits for a follower to
- * acknowledge a snapshot chunk. Its values mean:
- *
- *   0          No chunk is in flight.
- *   1          The acknowledgment is overdue. The countdown stops here.
- *   2 or more  The acknowledgment may still arrive in time. */
+/* Two special values of ticks_left, the timer for a snapshot chunk's
+ * acknowledgment. A running timer stops at CHUNK_OVERDUE, because 0 means that
+ * no chunk is in flight. */
 enum { NO_CHUNK_IN_FLIGHT = 0, CHUNK_OVERDUE = 1 };
 
 static bool chunk_is_in_flight(const struct raft_sending *sending)
@@ -118,19 +115,16 @@ void raft_send_chunk(struct raft *r, size_t slot, struct raft_effects *out)
     new_request(r, slot, out)->offset = sending->offset;
 
     /* Give the follower one minimum election timeout to acknowledge the chunk.
-     * CHUNK_OVERDUE is added because the countdown ends at that value. */
+     * This timer expires at CHUNK_OVERDUE (1), because 0 means "not
+     * running". */
     sending->ticks_left = CHUNK_OVERDUE + r->settings.election_ticks_min;
 }
 
 /* ---- Replies ------------------------------------------------------------- */
 
 /* Makes the next snapshot chunk start after the bytes that the follower says it
- * has stored. That offset can go back, for example if the follower restarted.
- *
- * This function also decides when to resend a chunk. Two things must both be
- * true: the chunk is overdue, and a reply shows that the follower still lacks
- * it. Being overdue is not enough, because the network may just be slow, and a
- * second copy would make it slower. */
+ * has stored. The offset can move backward, for example if the follower
+ * restarted. */
 static void
 update_send_offset(struct raft *r, size_t slot,
                    const struct raft_install_snapshot_result *result)
@@ -143,6 +137,8 @@ update_send_offset(struct raft *r, size_t slot,
         return; /* the reply is not about the snapshot that we are sending */
     }
     if (stored == sending->offset && chunk_may_still_arrive(sending)) {
+        /* The follower lacks the latest chunk, but it may still be on its way.
+         * Resending too early would only slow the network further. */
         return;
     }
     raft_record_snapshot_progress(r, slot, stored);

@@ -68,12 +68,7 @@ static void check_snapshot(const struct raft *r)
 }
 
 /* Checks that the leader's next_index and match_index values are within its
- * log.
- *
- * Also checks that next_index > match_index, but only if options.lease is on.
- * Suppose that a follower's disk loses acknowledged entries. The leader detects
- * this by using timestamps, which it has only with that option. Without them,
- * it keeps the old match_index while rejections push next_index down. */
+ * log. */
 static void check_leader(const struct raft *r)
 {
     const raft_index last_index = raft_log_last_index(&r->log);
@@ -84,6 +79,9 @@ static void check_leader(const struct raft *r)
         raft_assert_or(
             r->next_index[slot] <= last_index + 1,
             "next_index is too far past the end of the leader's log");
+        /* If a follower's disk loses entries, next_index can fall to
+         * match_index or below. The leader detects and repairs that only if
+         * options.lease is on (progress.c). */
         if (r->config.members[slot].id != r->settings.id &&
             r->settings.options.lease) {
             raft_assert_or(r->match_index[slot] < r->next_index[slot],

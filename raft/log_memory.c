@@ -161,9 +161,8 @@ static bool set_aside(struct raft_log *log, size_t gone)
     }
     memcpy(entries, log->entries + gone, left * sizeof(*entries));
     memcpy(marks, log->marks + gone, left * sizeof(*marks));
-    /* Compacted entries are freed a few at a time, so log->forgotten may still
-     * hold some from the previous compaction. Free those before replacing
-     * it. */
+    /* log->forgotten holds compacted entries that are waiting to be freed. Free
+     * them now, because the next line overwrites the pointer. */
     free_forgotten(log, SIZE_MAX);
     log->forgotten = log->entries;
     log->forgotten_count = gone;

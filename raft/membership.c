@@ -64,8 +64,7 @@ void raft_config_before(const struct raft *r, raft_index index,
                         struct raft_config *config)
 {
     if (r->config.index < index) {
-        /* The current configuration was appended before `index`, so it is the
-         * one that we are looking for. */
+        /* The current configuration was already in effect before `index`. */
         *config = r->config;
     } else if (!find_latest(r, r->log.base_index + 1, index - 1, config)) {
         *config = r->snapshot.config;

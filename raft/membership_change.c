@@ -51,18 +51,15 @@ bool raft_is_changing(const struct raft *r)
 }
 
 /* Returns true if the leader may start a membership change. The previous change
- * must be complete and committed.
- *
- * Unlike the paper, we also require a committed entry from the current term
- * (Ongaro, raft-dev mailing list, 2015). Suppose that an earlier leader left a
- * configuration on another server, but not in our log. Once an entry from our
- * term is committed, that configuration can never be committed, so it cannot
- * compete with ours. */
+ * must be complete and committed. */
 static bool may_begin(const struct raft *r)
 {
     if (raft_is_changing(r) || r->config.index > r->commit_index) {
         return false;
     }
+    /* Unlike the paper, first commit an entry from our own term. Until then, a
+     * configuration that an earlier leader left on another server could still
+     * be committed (Ongaro, raft-dev mailing list, 2015). */
     return raft_own_term_is_committed(r);
 }
 
@@ -102,10 +99,9 @@ static enum raft_error begin(struct raft *r, struct raft_effects *out)
     return err;
 }
 
-/* Handles a membership change that keeps the same servers, and at most renames
- * them. We cannot report success at once: a newer leader may have changed the
- * members without our knowledge. So we append the configuration again, and
- * report success once it is committed. */
+/* Handles a membership change that adds and removes no servers. We still commit
+ * a configuration entry before reporting success, because a newer leader may
+ * have changed the members without our knowledge. */
 static enum raft_error reappend_current_config(struct raft *r,
                                                struct raft_effects *out)
 {
@@ -169,12 +165,9 @@ void raft_end_change(struct raft *r, enum raft_change_outcome outcome,
     r->change = (struct raft_member_change){0};
 }
 
-/* Abandons a membership change: appends a configuration without the new,
- * non-voting servers (learners).
- *
- * A new leader also calls this, to remove learners that its predecessor added.
- * Nothing happens until the leader has committed an entry from its own term, as
- * with any membership change. */
+/* Abandons a membership change, by appending a configuration without the new,
+ * non-voting servers (learners). Does nothing if the leader has not yet
+ * committed an entry from its own term. */
 static void remove_learners(struct raft *r, struct raft_effects *out)
 {
     const struct raft_config config = raft_config_without_learners(&r->config);
@@ -192,9 +185,9 @@ static void remove_learners(struct raft *r, struct raft_effects *out)
 static void continue_with_learners(struct raft *r, struct raft_effects *out)
 {
     if (!client_is_waiting(r)) {
-        /* The non-voting members (learners) are left over from a membership
-         * change that failed, or that an earlier leader began. We do not know
-         * that change's C_new, so we cannot finish it. Remove the learners. */
+        /* A failed or interrupted membership change has left non-voting servers
+         * (learners) in the configuration. No client is waiting for them to
+         * join, so remove them. */
         remove_learners(r, out);
         return;
     }
@@ -257,8 +250,8 @@ void raft_continue_change(struct raft *r, raft_index old_commit_index,
     } else if (raft_config_has_learners(&r->config)) {
         continue_with_learners(r, out);
     } else if (committed || r->commit_index > old_commit_index) {
-        /* If a membership change is in progress, it has reached its last step:
-         * waiting for C_new to be committed. */
+        /* We are not in joint consensus, and no new server is catching up.
+         * Finish any membership change whose C_new is now committed. */
         finish(r, committed, out);
     }
 }

@@ -122,16 +122,17 @@ struct raft_install_snapshot {
      * to avoid mixing chunks from different snapshots. */
     uint64_t file_bytes;
     uint32_t checksum;
-    /* read_round is the number of the leader's latest round of heartbeats, and
-     * sent_tick is the time of sending. The follower copies both into its
-     * reply, so that the leader knows how old the answered request is. */
+    /* The leader numbers its rounds of heartbeats, and this is the latest
+     * number. The reply echoes it, which lets the leader confirm its leadership
+     * for reads (read.c). */
     uint64_t read_round;
+    /* The time on the leader's clock when it sent this request. */
     raft_tick sent_tick;
 };
 
 struct raft_install_snapshot_result {
-    /* None of these fields is in Figure 13. The figure's reply has only the
-     * term, which we keep in struct raft_message. */
+    /* In Figure 13, the reply to InstallSnapshot holds only a term (see struct
+     * raft_message). All the fields below are our additions. */
 
     /* True if the follower needs no more of this snapshot. Either it has
      * installed the snapshot, or it had already committed all the entries in
@@ -141,9 +142,9 @@ struct raft_install_snapshot_result {
      * next chunk from that offset. After the last byte, the leader waits for a
      * reply with `installed` set. */
     uint64_t bytes_stored;
-    /* The follower copies the next three fields from the InstallSnapshot
-     * request. It leaves them 0 if it rejects the request for having an
-     * outdated term. */
+    /* The next three fields echo the InstallSnapshot request, so that the
+     * leader knows which request is being answered. They are 0 if the request's
+     * term was outdated. */
     raft_index last_included_index;
     uint64_t read_round;
     raft_tick sent_tick;

@@ -146,23 +146,19 @@ enum raft_error raft_on_persisted(struct raft *r, raft_write_seq seq,
 }
 
 /* Restores current_term and voted_for from disk, and marks them and the log as
- * durable.
- *
- * The term and vote have their own file, which can be older than the log, for
- * example after restoring a backup. Suppose that the file says term 4, but the
- * log ends with an entry from term 5. We adopt term 5, without knowing whether
- * we voted in it.
- *
- * We still cannot vote for a second leader in term 5. A candidate for term 5
- * has no entry from that term yet, so its log is less up to date than ours
- * (section 5.4.1). */
+ * durable. */
 static void restore_state(struct raft *r, const struct raft_start *start)
 {
     r->current_term = r->saved_term = start->current_term;
     r->voted_for = r->saved_vote = start->voted_for;
     r->durable_index = raft_log_last_index(&r->log);
     if (raft_log_last_term(&r->log) > r->current_term) {
+        /* The saved term is older than the log, perhaps after restoring a
+         * backup. Adopt the log's term. */
         r->current_term = raft_log_last_term(&r->log);
+        /* We may already have voted in this term, but forgetting that is safe.
+         * We have an entry from this term and its candidates do not, so we will
+         * reject them all (section 5.4.1). */
         r->voted_for = RAFT_NO_SERVER;
     }
 }

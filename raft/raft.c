@@ -25,8 +25,9 @@ const struct raft_options raft_options_default = {
     .max_uncommitted_bytes = 64u << 20,
     .max_apply_entries = 1024,
     .catch_up_rounds = 10,
-    /* Compaction keeps as many entries as a leader may have in flight to one
-     * follower. Entries that the network loses can then be resent. */
+    /* Keep as many entries after compaction as may be in flight to a follower.
+     * If the network loses them, the leader can resend them instead of sending
+     * a whole snapshot. */
     .keep_entries = 16384,
     .keep_bytes = 16u << 20,
     /* The longest time for which a follower promises its leader not to vote. It
@@ -105,8 +106,8 @@ struct raft *raft_create(const struct raft_settings *settings)
      * multiply the id by a large constant first. */
     r->random_state =
         settings->random_seed ^ (settings->id * 0xd1342543de82ef95u);
-    /* We have not heard from a leader yet. A value of 0 would mean that we just
-     * had, and could make us ignore RequestVote. */
+    /* Start as if we last heard from a leader long ago. A server that has heard
+     * from a leader recently may ignore RequestVote. */
     r->ticks_since_leader = settings->election_ticks_max;
     /* The clock starts at 1, because a time of 0 means "no time recorded". */
     r->now = 1;
@@ -123,11 +124,13 @@ void raft_destroy(struct raft *r)
 }
 
 /* Returns true if we are sending a snapshot to a follower that has replied
- * recently. The server postpones its next snapshot while this is true, and a
- * dead follower must not cause such a delay. */
+ * recently. */
 static bool is_sending_snapshot(const struct raft *r)
 {
     for (size_t slot = 0; slot < r->config.member_count; slot++) {
+        /* Ignore a follower that has stopped replying. Sending a snapshot
+         * postpones our next one, so a dead follower could postpone it
+         * forever. */
         if (r->peer[slot].sending.last_index > 0 &&
             r->peer[slot].ticks_silent < r->settings.election_ticks_max) {
             return true;

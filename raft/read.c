@@ -70,16 +70,8 @@ static bool round_is_confirmed(const struct raft *r, uint64_t round)
     return raft_has_quorum(&r->config, yes);
 }
 
-/* Returns true if a waiting read can now be answered, which takes three
- * conditions:
- *
- * 1. The leader has committed an entry in its own term.
- * 2. A majority has acknowledged the heartbeats sent for this read. A read with
- *    read->round == 0 skips this check.
- * 3. The log has been applied up to read->read_index.
- *
- * As soon as condition 1 holds, this function sets read->read_index to
- * commit_index, once. */
+/* Returns true if a waiting read can now be answered (section 8). May also set
+ * read->read_index, the index that must be applied first. */
 static bool may_answer(struct raft *r, struct raft_pending_read *read,
                        struct raft_effects *out)
 {
@@ -89,6 +81,8 @@ static bool may_answer(struct raft *r, struct raft_pending_read *read,
     if (read->read_index == 0) {
         read->read_index = r->commit_index;
     }
+    /* Wait for a majority to confirm our leadership. A round of 0 means that
+     * the leader's lease has already confirmed it. */
     if (read->round > 0 &&
         !rule_if(out, CL_4, round_is_confirmed(r, read->round))) {
         return false;

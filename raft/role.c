@@ -104,9 +104,7 @@ void raft_become_leader(struct raft *r, struct raft_effects *out)
     r->election_ticks_left = 0; /* a leader has no election timeout */
     r->ticks_since_leader = r->settings.election_ticks_max;
     raft_append_no_op(r, out);
-    /* Announce our leadership with empty heartbeats, as Figure 2 prescribes.
-     * The no-op entry appended above goes to each follower later, once that
-     * follower has replied. */
+    /* Announce our leadership with empty heartbeats, as Figure 2 prescribes. */
     raft_send_heartbeats(r, out);
     raft_advance_leader_commit(r, out);
 }

@@ -2,26 +2,28 @@
  *
  * rules.h - the list of all the Raft rules that the core implements.
  *
- * Each line gives a rule's tag, identifier, kind and description.
- *
- * The tag, such as AE_4, is the rule's name in the code. The identifier, such
- * as Fig2:AE.4, is its place in the extended Raft paper. Sec541 means section
- * 5.4.1, and D9.6 means section 9.6 of Ongaro's dissertation. If a rule is our
- * own addition, its description says so.
- *
- * There are three kinds of rule:
- * - An ACT is an action, marked in the code by rule(out, AE_4).
- * - A GUARD is a condition, marked by rule_if(out, CM_1, condition).
- * - A PROPERTY is a guarantee from Figure 3. It is only checked, and a comment
- *   at each check gives its identifier.
+ * Each rule has a tag, such as AE_4, which names it in the code. Its
+ * identifier, such as Fig2:AE.4, says where to find it in the extended Raft
+ * paper.
  *
  * Never change a tag or an identifier: scenarios, links and metrics use them.
  * `make rules` generates docs/paper-map.md from this list. */
 #ifndef RAFT_RULES_H
 #define RAFT_RULES_H
 
-enum raft_rule_kind { RAFT_ACT, RAFT_GUARD, RAFT_PROPERTY };
+enum raft_rule_kind {
+    /* An action, marked in the code by a call of rule(). */
+    RAFT_ACT,
+    /* A condition, marked in the code by a call of rule_if(). */
+    RAFT_GUARD,
+    /* A guarantee from Figure 3, such as Election Safety. Code that checks the
+     * guarantee cites it in a comment. */
+    RAFT_PROPERTY
+};
 
+/* The columns are tag, identifier, kind and description. In an identifier,
+ * Sec541 means section 5.4.1 of the paper, and D9.6 means section 9.6 of
+ * Ongaro's dissertation. */
 /* clang-format off */
 #define RAFT_RULES(X) \
   X(PS_1,  "Fig2:PS.1",  GUARD, "A server writes current_term, voted_for and its log to stable storage before it responds.") \
@@ -101,12 +103,11 @@ enum raft_rule { RAFT_RULES(RAFT_RULE_TAG) RAFT_RULE_COUNT };
 #undef RAFT_RULE_TAG
 
 /* The names and description of one Raft rule, as shown in simulator output,
- * metrics and documents.
- *
- * The fields are char arrays because the core may contain no writable data
- * (tests/check/purity.sh). A table of pointers would count as writable, since
- * the loader has to fill in the addresses. */
+ * metrics and documents. */
 struct raft_rule_text {
+    /* The strings are arrays, because a table of pointers would count as
+     * writable global data. tests/check/purity.sh forbids such data. */
+
     char tag[8]; /* such as "AE_3" */
     /* The rule's place in the paper, such as "Fig2:AE.3" for step 3 of
      * AppendEntries in Figure 2. */

@@ -44,11 +44,7 @@ enum { ENTRY_OVERHEAD_BYTES = 40 };
 
 /* Returns true if compaction should keep the entries that a follower still
  * needs. The follower must be responding, and the entries must total at most
- * twice the snapshot's size.
- *
- * The factor of two lets a follower catch up after it has received a snapshot.
- * By the time the transfer begins, the log may already be as large as the
- * snapshot. It may grow by as much again during the transfer. */
+ * twice the snapshot's size. */
 static bool should_keep_entries_for(const struct raft *r, size_t slot)
 {
     const raft_index match = r->match_index[slot];
@@ -57,12 +53,13 @@ static bool should_keep_entries_for(const struct raft *r, size_t slot)
     if (r->config.members[slot].id == r->settings.id ||
         r->peer[slot].ticks_silent >= r->settings.election_ticks_max ||
         match == 0 || match < r->log.base_index || match >= last) {
-        /* Keeping old entries would not help this member. The leader needs
-         * none, and neither does a follower that has all entries up to the
-         * snapshot. Nor can we help a follower that is silent, has an unknown
-         * match_index, or needs entries that are already gone. */
+        /* Keep entries only for a responsive follower that is known to be
+         * behind the snapshot. Its next entry must also still be in our log. */
         return false;
     }
+    /* The limit is generous because the log keeps growing while a follower
+     * receives a snapshot. Without those entries, the follower would need
+     * another snapshot at once. */
     return raft_log_bytes_between(&r->log, match, last) +
                (last - match) * ENTRY_OVERHEAD_BYTES <=
            2 * r->snapshot.byte_count;
@@ -118,8 +115,8 @@ enum raft_error raft_on_snapshot_taken(struct raft *r,
     }
     if (!raft_snapshot_is_valid(taken) || taken->last_index > r->last_applied ||
         !raft_log_has(&r->log, taken->last_index, taken->last_term)) {
-        /* A snapshot of our own state must be well-formed, and must end at an
-         * entry in our log that we have already applied. */
+        /* Reject the snapshot. Its metadata is invalid, or its last entry is
+         * not one that we have applied. */
         return RAFT_EINVALID;
     }
     rule(out, SN_1);
@@ -167,15 +164,9 @@ bool raft_start_fits_snapshot(const struct raft_start *start)
                                   RAFT_MAX_TERM);
 }
 
-/* Decides at startup where the log in memory begins. The AppendEntries
- * consistency check needs the term of the entry just before that point. There
- * are three cases:
- *
- * - The stored log starts at index 1, so no term is needed.
- * - The stored log starts right after the snapshot, which supplies the term.
- * - The stored log overlaps the snapshot. We drop the log's first entry and
- *   keep only its term. Nothing is lost, because the snapshot covers that
- *   entry. */
+/* At startup, sets the first index of the log in memory, and the term of the
+ * entry before it. The AppendEntries consistency check needs that term. Returns
+ * the entries to copy into memory. */
 struct raft_slice raft_place_log(struct raft *r, const struct raft_start *start)
 {
     const struct raft_snapshot *s = start->snapshot;
@@ -184,6 +175,8 @@ struct raft_slice raft_place_log(struct raft *r, const struct raft_start *start)
     if (s != NULL && log.first_index == s->last_index + 1) {
         raft_log_reset(&r->log, s->last_index, s->last_term);
     } else if (log.count > 0 && log.first_index > 1) {
+        /* The log overlaps the snapshot, so its first entry is redundant. Drop
+         * that entry, and keep only its term for the consistency check. */
         raft_log_reset(&r->log, log.first_index, log.entries[0].term);
         log.first_index++;
         log.entries++;

@@ -1,15 +1,14 @@
 /* SPDX-License-Identifier: MIT
  *
- * snapshot.h - the types for two features: snapshots (section 7, Figure 12) and
- * membership changes (section 6).
- *
- * A snapshot is represented only by its metadata. The caller of raft_step()
- * reads and writes the snapshot's contents. */
+ * snapshot.h - the types that describe a snapshot (section 7, Figure 12). The
+ * types for requesting a membership change (section 6) are here too. */
 #ifndef RAFT_SNAPSHOT_H
 #define RAFT_SNAPSHOT_H
 
 #include "raft/config.h"
 
+/* A snapshot's metadata. The caller of raft_step() reads and writes the
+ * snapshot's contents. */
 struct raft_snapshot {
     raft_index last_index; /* lastIncludedIndex; 0 if there is no snapshot */
     raft_term last_term;   /* lastIncludedTerm */

@@ -59,11 +59,8 @@ enum raft_entry_type {
      * bytes. */
     RAFT_ENTRY_COMMAND = 2,
     RAFT_ENTRY_CONFIG = 3, /* A cluster configuration (section 6; config.h). */
-    /* The next two types hold kinds of client command that later releases
-     * added. They have their own types so that an older release rejects them.
-     *
-     * Suppose that a new command were sent as RAFT_ENTRY_COMMAND. An old server
-     * would store it but not execute it, and its state would diverge. */
+    /* Client commands in newer formats. Each format has its own entry type, so
+     * that an older release rejects entries that it could not apply. */
     RAFT_ENTRY_COMMAND_2 = 4,
     RAFT_ENTRY_COMMAND_3 = 5
 };

@@ -69,9 +69,8 @@ void raft_continue_transfer(struct raft *r, struct raft_effects *out)
         r->match_index[slot] != raft_log_last_index(&r->log)) {
         return;
     }
-    /* From now on, our successor may be elected at any moment: voters' promises
-     * not to vote do not apply to its election. TimeoutNow may also arrive
-     * arbitrarily late. So for the rest of this term, we must confirm our
+    /* Our successor may now be elected at any moment, because TimeoutNow can
+     * arrive after any delay. So for the rest of this term, we must confirm our
      * leadership before each read. */
     r->timeout_now_sent = true;
     (void)raft_new_message(r, RAFT_TIMEOUT_NOW, r->transfer_to, out);

@@ -14,13 +14,12 @@
 #include "raft/internal.h"
 
 /* Serializes or deserializes a member's address or name, which is held in an
- * array of `size` bytes.
- *
- * Writes "" if the model checker is swapping server ids. It swaps them to find
- * states that differ only in which server is which. Addresses and names would
- * still tell those states apart. */
+ * array of `size` bytes. */
 static void text(struct image *im, char *to, size_t size)
 {
+    /* The model checker can treat servers as interchangeable, by swapping their
+     * ids. Write "" in that case, since an address or name would still identify
+     * the server. */
     const bool is_included =
         im->normalization == NULL || im->normalization->renamed == NULL;
     const size_t length =
@@ -237,9 +236,8 @@ static void role_and_time(struct image *im, struct raft *r)
     u32(im, &r->heartbeat_ticks_left);
     u32_if(im, &r->ticks_since_leader, s->options.stickiness);
     u32(im, &r->hold_ticks_left);
-    /* With a fixed election timeout, random_state has no effect. It is then
-     * written as 0 for the model checker, so that states that differ only in
-     * this field compare equal. */
+    /* The random number generator only picks election timeouts, so its state
+     * matters only if the timeout can vary. */
     u64_if(im, &r->random_state,
            s->election_ticks_min != s->election_ticks_max);
     flag(im, &r->started);

@@ -27,24 +27,19 @@ size_t raft_image_encode(const struct raft *r, bool brief, uint8_t *bytes);
  * runs out. */
 struct raft *raft_image_decode(const uint8_t *bytes, size_t byte_count);
 
-/* Serializes a server's state for the model checker, which compares the bytes
- * to avoid exploring a state twice. Returns the number of bytes. If `bytes` is
- * NULL, only counts them.
+/* Serializes a server's state so that equivalent states give the same bytes
+ * (see image_normalize.c). The model checker uses this to avoid exploring a
+ * state twice.
  *
- * Details that cannot affect the server's future behavior are left out. Pending
- * disk writes are renumbered from 1. The random seed is written as 0, and so
- * are unused timers and unused random state.
- *
- * `renamed` lets the checker match states that differ only in which server is
- * which. Each id below renamed_count is written as renamed[id], and addresses
- * and names are omitted. Pass NULL to keep them all. Renaming has two limits:
- *
- * - It must not be used if the membership can change, because ids inside log
- *   entries are not renamed.
- * - A leadership transfer without a named target may pick a different successor
- *   after renaming. */
-size_t raft_image_normalize(const struct raft *r,
-                            const raft_server_id renamed[],
-                            size_t renamed_count, uint8_t *bytes);
+ * Returns the number of bytes. If `bytes` is NULL, only counts them. */
+size_t raft_image_normalize(
+    const struct raft *r,
+    /* NULL, or a table of server ids to write in place of the real ones. With a
+     * table, addresses and names are omitted.
+     *
+     * Pass NULL if the membership can change, because ids inside log entries
+     * are not replaced. New ids may also change which successor a leadership
+     * transfer picks. */
+    const raft_server_id renamed[], size_t renamed_count, uint8_t *bytes);
 
 #endif

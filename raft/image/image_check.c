@@ -31,9 +31,8 @@ static bool indexes_are_valid(const struct raft *r)
            r->persisted_seq <= r->last_write_seq;
 }
 
-/* Returns true if r->change, which was just deserialized, is valid. That field
- * holds the configuration that a client has asked for. The leader will later
- * append it to the log, so it must be checked now. */
+/* Returns true if the pending membership change is valid, or if there is none.
+ * An invalid change could put a bad configuration into the log. */
 static bool change_is_valid(const struct raft *r)
 {
     const struct raft_config *wanted = &r->change.wanted;

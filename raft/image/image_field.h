@@ -1,13 +1,10 @@
 /* SPDX-License-Identifier: MIT
  *
- * image_field.h - helpers that each serialize one field of a server's state.
+ * image_field.h - helpers for serializing a server's state, one field at a
+ * time.
  *
- * The whole serialized state is called an image. Each helper can write its
- * field, read it back, or only count its size.
- *
- * The model checker compares images to avoid exploring a state twice. For the
- * checker, some helpers hide differences that cannot affect behavior. For
- * example, they write an unused timer as 0 (image_normalize.c). */
+ * The same helper both writes a field and reads it back. The `mode` in struct
+ * image chooses which. */
 #ifndef RAFT_IMAGE_FIELD_H
 #define RAFT_IMAGE_FIELD_H
 
@@ -21,14 +18,12 @@ enum { IMAGE_VERSION = 2 };
  * as the number of past disk writes. The model checker can then recognize a
  * state that it has already explored by comparing bytes. */
 struct image_normalization {
-    /* Server `id` is serialized as renamed[id]; NULL keeps the real ids. By
-     * swapping ids, the model checker can treat "S1 leads S2" and "S2 leads S1"
-     * as one state. */
+    /* A table that maps each server id to the id to write in its place. If
+     * NULL, the real ids are written. */
     const raft_server_id *renamed;
     size_t renamed_count;
-    /* The sequence number of the last completed disk write. It is subtracted
-     * from each sequence number that is serialized. Otherwise the number of
-     * past writes would make identical states look different. */
+    /* The sequence number of the last completed disk write. Later writes are
+     * serialized relative to this one, as 1, 2, and so on. */
     raft_write_seq persisted;
 };
 
@@ -104,11 +99,11 @@ static inline void flag(struct image *im, bool *value)
     *value = bounded(im, *value ? 1 : 0, 1) == 1;
 }
 
-/* ---- Helpers that hide irrelevant details from the model checker --------- */
+/* ---- Helpers that serialize equivalent states to the same bytes ---------- */
 
-/* Serializes or deserializes a 64-bit field. For the model checker, writes
- * `normalized` in place of *value. Use this to hide a difference that cannot
- * affect the server's behavior. */
+/* Serializes or deserializes *value. When serializing for the model checker,
+ * writes `normalized` instead, so that equivalent states give the same
+ * bytes. */
 static inline void u64_normalized(struct image *im, uint64_t *value,
                                   uint64_t normalized)
 {
@@ -129,15 +124,15 @@ static inline void server_id(struct image *im, raft_server_id *id)
     u64_normalized(im, id, renamed(im->normalization, *id));
 }
 
-/* Serializes or deserializes the sequence number of a disk write. For the model
- * checker, every completed write is stored as 0, and the pending writes as 1,
- * 2, and so on. The number of past writes then cannot make two states look
- * different. */
+/* Serializes or deserializes the sequence number of a disk write. */
 static inline void write_seq(struct image *im, raft_write_seq *seq)
 {
     const raft_write_seq done =
         im->normalization == NULL ? 0 : im->normalization->persisted;
 
+    /* The model checker compares states, and the number of past writes is
+     * irrelevant to it. So it sees completed writes as 0, and pending ones as
+     * 1, 2, and so on. */
     u64_normalized(im, seq, *seq > done ? *seq - done : 0);
 }
 
@@ -157,10 +152,8 @@ static inline void u32_if(struct image *im, uint32_t *value, bool matters)
     u32(im, im->normalization == NULL || matters ? value : &zero);
 }
 
-/* Decides in which order to serialize a configuration's members:
- * config->members[order[0]] comes first, and so on. Normally the order is
- * unchanged. For the model checker, the members are sorted by their serialized
- * ids. */
+/* Fills `order` with the indexes of config->members[], in the order in which to
+ * serialize the members. */
 void raft_image_order(const struct image *im, const struct raft_config *config,
                       size_t order[RAFT_MAX_SLOTS]);
 

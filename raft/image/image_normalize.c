@@ -11,11 +11,7 @@
 #include "raft/internal.h"
 
 /* Fills `order` with the indexes of config->members[], in the order in which to
- * serialize them. Normally that is 0, 1, 2, and so on.
- *
- * The model checker compares states by their bytes, and may swap server ids
- * first. For the checker, the members are sorted by their new ids, so that
- * their original order makes no difference. */
+ * serialize the members. Normally that is 0, 1, 2, and so on. */
 void raft_image_order(const struct image *im, const struct raft_config *config,
                       size_t order[RAFT_MAX_SLOTS])
 {
@@ -24,6 +20,8 @@ void raft_image_order(const struct image *im, const struct raft_config *config,
             renamed(im->normalization, config->members[slot].id);
         size_t to = slot;
 
+        /* For the model checker, sort the members by id. Two states that differ
+         * only in the order of members then give the same bytes. */
         while (im->normalization != NULL && to > 0 &&
                renamed(im->normalization, config->members[order[to - 1]].id) >
                    id) {

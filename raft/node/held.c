@@ -52,9 +52,8 @@ void raft_held_add(struct raft_held *held, const struct raft_message *message)
     held->messages[held->count++] = *message;
 }
 
-/* Sends the queued messages that no longer need to wait for the disk. The whole
- * queue is scanned, because a newer message may depend on an earlier disk write
- * than an older message does. */
+/* Sends the queued messages whose disk writes have completed. Any message in
+ * the queue may be ready, even if those ahead of it must still wait. */
 void raft_held_release(struct raft_held *held, raft_write_seq persisted,
                        void (*send)(void *self,
                                     const struct raft_message *message),

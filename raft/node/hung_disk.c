@@ -52,9 +52,9 @@ enum raft_error node_watch_disk(struct raft_node *node, uint32_t ticks)
     if (!raft_node_disk_hangs(node)) {
         node->next_try_ticks = 0;
     }
-    /* Add at most one election timeout to the time spent waiting for the disk.
-     * After the whole process was paused, many ticks arrive at once, and they
-     * could make a healthy disk look hung. */
+    /* Count how long the disk has kept us waiting. Cap each increment, so that
+     * a long pause of the whole process does not make a healthy disk look
+     * hung. */
     node->disk_ticks += raft_min(ticks, node->time_out_ticks);
     if (!should_transfer_leadership(node, &status)) {
         return RAFT_OK;

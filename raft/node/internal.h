@@ -28,8 +28,8 @@ struct raft_node {
     /* The ticks since the disk last completed a write, counted only while log
      * entries are waiting to be written. */
     uint64_t disk_ticks;
-    /* A leader whose disk hangs tries to hand over its leadership. To space out
-     * the attempts, the next one waits until disk_ticks reaches this value. */
+    /* When a leader with a hung disk may next try to transfer its leadership.
+     * The time is in ticks since the disk last completed a write. */
     uint64_t next_try_ticks;
     uint64_t time_out_ticks; /* the maximum election timeout, in ticks */
     struct raft_held held;   /* messages waiting for a disk write */
@@ -37,10 +37,9 @@ struct raft_node {
     /* The index of the last committed entry that raft_step() has told us to
      * apply. The entries from apply_next to apply_last are still waiting. */
     raft_index apply_last;
-    /* The `out` argument for machine.apply(), used only for metrics and traces.
-     * Here the state machine records the rules (rules.h) that it follows, such
-     * as skipping a duplicate command. node_step() moves these records into
-     * `out`. */
+    /* The state machine records here which Raft rules (rules.h) it has
+     * followed, such as skipping a duplicate command. The records serve only
+     * metrics and traces. */
     struct raft_effects applied;
     struct raft_rule_count rule_counts[RAFT_RULE_COUNT];
 };
@@ -54,14 +53,14 @@ enum raft_error node_step(struct raft_node *node, const struct raft_input *in);
  * Returns RAFT_EDISK if a disk write could not be queued, and otherwise
  * `error`. */
 enum raft_error node_finish(struct raft_node *node, enum raft_error error);
-/* Applies the current batch of committed entries, and reports the progress to
- * raft_step(). Like any call of raft_step(), that one may request a disk write.
- * Returns -1 if the write could not be queued, and otherwise 0. */
+/* Applies the current batch of committed entries. Then tells raft_step() that
+ * they are applied, and carries out the actions that it requests. Returns 0, or
+ * -1 if a disk write could not be queued. */
 int node_apply_batch(struct raft_node *node);
 
 /* Adds `ticks` to the time spent waiting for the disk. A leader that has waited
- * too long starts a leadership transfer. Returns RAFT_OK, or RAFT_EDISK if
- * raft_step() then requests a disk write that cannot be queued. */
+ * too long starts a leadership transfer. Returns RAFT_OK, or RAFT_EDISK if a
+ * disk write could not be queued. */
 enum raft_error node_watch_disk(struct raft_node *node, uint32_t ticks);
 
 #endif

@@ -71,9 +71,11 @@ struct raft_node *raft_node_create(const struct raft_settings *settings,
 /* Frees the node, including its Raft state and log. Accepts NULL. */
 void raft_node_destroy(struct raft_node *node);
 
-/* The input functions below each call raft_step(), carry out the resulting
- * writes and messages, and return raft_step()'s result. They return RAFT_EDISK
- * if a disk write could not be queued. The node must then be destroyed. */
+/* The functions that give the node an input all call raft_step(), and return
+ * its result. They also queue the requested disk writes and messages.
+ *
+ * If a write cannot be queued, the result is RAFT_EDISK. After that error, you
+ * must destroy the node. */
 
 /* Starts the node from the state loaded from disk. Call this before giving the
  * node any other input. */
@@ -130,9 +132,9 @@ enum raft_error raft_node_snapshot_failed(struct raft_node *node);
  * this function returns true, keep calling raft_node_apply_more() between other
  * work. */
 bool raft_node_has_more(const struct raft_node *node);
-/* Applies the next batch of committed entries, if there is one. Reporting this
- * progress to raft_step() may cause a disk write. Returns RAFT_EDISK if that
- * write could not be queued, and otherwise RAFT_OK. */
+/* Applies the next batch of committed entries, if there is one. Returns RAFT_OK
+ * or RAFT_EDISK. After RAFT_EDISK, the storage has failed, and you must destroy
+ * the node. */
 enum raft_error raft_node_apply_more(struct raft_node *node);
 
 /* Proposes a batch of commands. On RAFT_OK they occupy consecutive log indexes
@@ -168,9 +170,9 @@ struct raft_rule_count {
     uint64_t taken;
     uint64_t declined;
 };
-/* Returns how often this server has used one rule of the Raft algorithm, such
- * as a step of Figure 2 (see rules.h). The node owns the counters, and keeps
- * updating them. */
+/* Returns the counters for one of the Raft rules in rules.h, such as a step of
+ * Figure 2. The node owns the counters, and updates them each time the rule
+ * runs. */
 const struct raft_rule_count *raft_node_rule_count(const struct raft_node *node,
                                                    enum raft_rule rule);
 

@@ -44,12 +44,9 @@ int storage_join_cluster(struct storage *s, uint64_t cluster_id,
     if (storage_check(s, error) != 0) {
         return -1;
     }
-    /* IDENTITY_BOOTSTRAPPING here means that we are restoring a backup. The
-     * cluster id is then provisional: the server may still move to another
-     * cluster.
-     *
-     * Suppose that one backup is restored on three servers. Each creates its
-     * own cluster, so two of them must later move to the third. */
+    /* The state is IDENTITY_BOOTSTRAPPING only while we restore a backup. Keep
+     * the cluster id changeable (provisional) in that case, so that servers
+     * restored from the same backup can still form one cluster. */
     const enum identity_state state = s->state == IDENTITY_BOOTSTRAPPING
                                           ? IDENTITY_PROVISIONAL
                                           : IDENTITY_FINAL;
@@ -150,14 +147,11 @@ int storage_bootstrap_from_snapshot(struct storage *s,
                : storage_failed(s, error);
 }
 
-/* ---- Finalizing or leaving a provisional cluster ------------------------- */
+/* ---- Functions that keep or abandon a newly created cluster -------------- */
 
-/* A newly created cluster is provisional until a client writes to it. During
- * that time, its server may leave it to join another cluster.
- *
- * To leave, the server stores the new cluster id, and the next startup deletes
- * the old data. With the opposite order, a crash could leave the server in the
- * old cluster with part of its data missing. */
+/* A server that creates a cluster alone may still leave it for another, until a
+ * client writes to it. Until then, its cluster id is called provisional. See
+ * "Provisional clusters" in docs/storage.md. */
 
 /* Opens a spare file descriptor for storage_finalize_cluster_id(), which must
  * later rewrite the "identity" file. Without the spare, network connections
@@ -212,13 +206,15 @@ int storage_switch_cluster(struct storage *s, uint64_t cluster_id,
     if (storage_check(s, error) != 0) {
         return -1;
     }
+    /* Store the new cluster id now, and let the next startup delete the log. If
+     * we deleted first, a crash could leave us in the old cluster with data
+     * missing. */
     if (identity_write(s, &s->disk, cluster_id, IDENTITY_SWITCHING, error) !=
         0) {
         return storage_failed(s, error);
     }
-    /* Block all further writes, by marking the storage as failed. The log and
-     * term on disk belong to the old cluster, and the server now belongs to the
-     * new one. */
+    /* This server has just left its cluster, so its log and term are obsolete.
+     * Mark the storage as failed, to block all further writes. */
     (void)fail_io(&left, &s->disk, "",
                   "this server has switched to another cluster", ESTALE);
     (void)storage_failed(s, &left);
@@ -227,15 +223,9 @@ int storage_switch_cluster(struct storage *s, uint64_t cluster_id,
 
 /* ---- Forcing a new cluster after quorum loss ----------------------------- */
 
-/* If a cluster has lost its majority, a surviving server can be made the only
- * member of a new cluster.
- *
- * The survivor must get a new cluster id before it becomes the only member.
- * Otherwise it would elect itself under the old id. If the lost servers came
- * back and elected a leader too, one cluster would have two leaders.
- *
- * Until the recovery is complete, the directory is marked IDENTITY_FORCING, and
- * a normal startup rejects it. */
+/* If a cluster loses its majority, these functions make one surviving server
+ * the only member of a new cluster. See "Forcing a new cluster" in
+ * docs/storage.md. */
 
 int identity_check_not_forcing(const struct storage *s,
                                struct storage_error *error)
@@ -257,11 +247,9 @@ int identity_check_not_forcing(const struct storage *s,
 int storage_force_new_cluster(struct storage *s, uint64_t cluster_id,
                               struct storage_error *error)
 {
-    /* True if the caller is trying to reuse the old cluster's id, which is an
-     * error.
-     *
-     * IDENTITY_FORCING means that an earlier attempt has already replaced the
-     * old id on disk with a new one. A retry may pass that new id again. */
+    /* True if cluster_id is the old cluster's own id, which must not be reused.
+     * In the state IDENTITY_FORCING, the stored id is already a new one, so a
+     * match is fine. */
     const bool is_own =
         cluster_id == s->identity.cluster_id && s->state != IDENTITY_FORCING;
 
@@ -277,6 +265,9 @@ int storage_force_new_cluster(struct storage *s, uint64_t cluster_id,
                        "cannot force a new cluster",
                        s->writer_runs ? EBUSY : EINVAL);
     }
+    /* Change the cluster id before this server can elect itself. The lost
+     * servers may return and elect a leader too, and one cluster must not have
+     * two. */
     if (identity_write(s, &s->disk, cluster_id, IDENTITY_FORCING, error) != 0) {
         return storage_failed(s, error);
     }
@@ -297,9 +288,8 @@ int storage_new_cluster_ready(struct storage *s, struct storage_error *error)
             "recovery was not started, or the log is not ready",
             EINVAL);
     }
-    /* Save the log's end position in the "term" file before we finish.
-     * Otherwise the next startup could mistake corrupt records at the end of
-     * the log for an interrupted write, and discard them. */
+    /* Record how much of the log is fsynced, so that startup can detect damage
+     * to that part. Then mark the new cluster as ready. */
     if (term_record_wal_end(s, error) != 0 ||
         identity_write(s, &s->disk, s->identity.cluster_id, IDENTITY_FINAL,
                        error) != 0) {
@@ -320,9 +310,8 @@ int rescue_skip(struct storage *s, const struct storage_error *error)
     if (!s->is_rescue || error->problem != STORAGE_ECORRUPT) {
         return -1;
     }
-    /* Add the error message to s->skipped, the report of skipped data. List
-     * each message only once, although loading may start over and meet the same
-     * error again. */
+    /* Add the error to the list that storage_skipped() returns, unless it is
+     * already there. */
     if (strstr(s->skipped, error->text) == NULL) {
         (void)snprintf(s->skipped + length, sizeof(s->skipped) - length, "%s\n",
                        error->text);

@@ -252,9 +252,7 @@ void disk_release_spare(struct disk *d)
 }
 
 /* How many times disk_create() tries to open a file when the process is out of
- * file descriptors. It frees a descriptor by closing a spare one, but another
- * thread may take that descriptor first. The attempts are 10 ms apart, which
- * only delays the write and its acknowledgement. */
+ * file descriptors. The attempts span about one second. */
 enum { DESCRIPTOR_TRIES = 100 };
 
 static void wait_a_moment(void)
@@ -279,6 +277,8 @@ int disk_create(struct disk *d, const char *temporary_name,
         if (!is_out_of_descriptors(error->errno_value)) {
             return -1;
         }
+        /* We keep one spare descriptor open for this case. Close it to make
+         * room, or wait if it is already gone. */
         if (d->spare < 0) {
             wait_a_moment();
         }

@@ -3,13 +3,9 @@
  * disk_full.c - handles a full disk. A log write waits for space instead of
  * failing, so that the server can keep serving reads.
  *
- * A file named "reserve" sets aside disk space for emergencies. We delete it
- * when the disk is full, so that pending writes can finish and clients can
- * delete data. We recreate it once there is plenty of free space.
- *
- * A quota does not show in the free space that the file system reports. So
- * after a write fails with EDQUOT, we treat the disk as full. We keep reporting
- * 0 bytes free until a snapshot and a new reserve file have been written. */
+ * A file named "reserve" sets aside space for emergencies. We delete it when
+ * the disk fills up, so that pending writes can finish and clients can delete
+ * data. */
 #include <errno.h>
 #include <fcntl.h>
 
@@ -17,13 +13,12 @@
 #include "raft/storage/internal.h"
 
 enum {
-    /* The "reserve" file sets aside RESERVE_BYTES of disk space for
-     * emergencies. It is written in blocks of BLOCK_COUNT 32-bit words.
-     *
-     * The size must differ from 4 MiB, so that a 4 MiB file from an older
-     * release gets rewritten. That file held only zeros, which reserve no space
-     * on a compressing file system. */
+    /* The number of 32-bit words in each write to the "reserve" file, which
+     * sets aside disk space for emergencies. */
     BLOCK_COUNT = 2048,
+    /* The size of the "reserve" file. It must not be exactly 4 MiB, because a
+     * file that already has the right size is reused. Older releases wrote 4
+     * MiB of zeros, which reserve nothing on a compressing file system. */
     RESERVE_BYTES = (4 << 20) + BLOCK_COUNT * 4,
     /* The "reserve" file sets aside RESERVE_BYTES of disk space for
      * emergencies. The file is created only when at least MIN_FREE_RESERVES *
@@ -57,13 +52,11 @@ static bool delete_reserve(struct storage *s)
 }
 
 /* Frees disk space by deleting the oldest log file (segment), if it is
- * obsolete. Returns true if a file was deleted.
- *
- * Comparing the numbers protects the file in use, s->segment. That file is
- * briefly in the list of old files too, while the next file is being
- * created. */
+ * obsolete. Returns true if a file was deleted. */
 static bool delete_old_log(struct storage *s)
 {
+    /* Never delete the file in use, s->segment. It is briefly listed in
+     * s->closed too, while the next file is being created. */
     return s->closed.count > 0 && s->closed.at[0].number < s->segment.number &&
            wal_compact_one(s);
 }
@@ -78,12 +71,8 @@ bool disk_full_give_up(void *waiter, int errno_value)
     return false;
 }
 
-/* Called when a log write finds the disk full. Returns true if the caller
- * should retry the write.
- *
- * If a file can be deleted to free space, returns true at once. Otherwise
- * sleeps briefly and returns true. Only a running writer thread may sleep here;
- * during startup or shutdown, the function returns false instead. */
+/* Called when a log write finds the disk full. Deletes an unneeded file, or
+ * else sleeps briefly. Returns true if the caller should retry the write. */
 bool disk_full_wait(void *waiter, int errno_value)
 {
     const struct timespec moment = {.tv_nsec = TRY_MS * 1000000};
@@ -94,6 +83,8 @@ bool disk_full_wait(void *waiter, int errno_value)
     (void)pthread_mutex_lock(&s->mutex);
     s->stats.is_over_quota = atomic_load(&s->hit_quota);
     s->stats.free_space = 0;
+    /* Wait for space only while the writer thread is running. Otherwise startup
+     * or shutdown could hang. */
     const bool should_retry = freed_space || !s->writer_stops;
 
     (void)pthread_mutex_unlock(&s->mutex);
@@ -147,9 +138,9 @@ static bool make_reserve(struct storage *s)
     if (s->has_reserve || time(NULL) / PAUSE_S == s->reserve_at) {
         return s->has_reserve;
     }
-    /* Write the file without the usual full-disk callback. On a quota error,
-     * that callback would set s->hit_quota, and so put off our next attempt
-     * until after a snapshot. We want to try again in a few seconds. */
+    /* Turn off the full-disk callback while we create the "reserve" file. On a
+     * quota error, the callback would mark the disk as full until the next
+     * snapshot. */
     d.wait_for_space = NULL;
     if (disk_open(&d, reserve_name, O_RDWR | O_CREAT, &file, &error) == 0) {
         s->has_reserve = fill_reserve(&d, &file, &error) == 0;
@@ -169,6 +160,9 @@ void storage_measure_space(struct storage *s)
     const struct disk *d = &s->disk;
     const int64_t free_space = d->ops->free_space(d->ops->self, d->directory);
     const bool has_hit_quota = atomic_load(&s->hit_quota);
+    /* The file system's free space does not reflect quotas. So after a quota
+     * error, treat the disk as full until a snapshot and the "reserve" file fit
+     * again. */
     const bool is_over =
         has_hit_quota ||
         (free_space >= (int64_t)MIN_FREE_RESERVES * RESERVE_BYTES &&

@@ -31,11 +31,8 @@ enum { VERSION_AT = 8, CRC_AT = BLOCK_CHECKSUM };
  * bytes. We can read that version and the version before it. */
 static uint32_t newest_version(const char magic[8])
 {
-    /* The magic bytes identify the file type. Two types have a version 2:
-     *
-     * - Log segments, where it adds a flag that makes older segments obsolete.
-     * - The "identity" file, where it adds states for a change of cluster
-     *   id. */
+    /* Log files and the "identity" file are at version 2, and the other types
+     * at version 1. docs/storage.md lists the differences. */
     return memcmp(magic, segment_magic, 8) == 0 ||
                    memcmp(magic, identity_magic, 8) == 0
                ? 2

@@ -1,14 +1,10 @@
 /* SPDX-License-Identifier: MIT
  *
- * identity.c - reads and writes two small files, each a single 64-byte block
- * (header_block.c).
+ * identity.c - reads and writes two small files in the data directory.
  *
- * The "term" file holds the current term and the vote. It also notes how much
- * of the log has been fsynced.
- *
- * The "identity" file holds the cluster id and the server id. It also notes any
- * unfinished change of cluster id, for startup to complete or undo
- * (cluster_identity.c).
+ * The "term" file holds the current term and the vote. The "identity" file
+ * holds the cluster id and the server id. docs/storage.md gives their full
+ * formats.
  *
  * A new directory gets its "identity" file last. So if that file exists, the
  * log and the "term" file must exist too. */
@@ -131,9 +127,9 @@ int term_record_wal_end(struct storage *s, struct storage_error *error)
         s->durable_end == s->segment.synced) {
         return 0;
     }
-    /* Rewrite the "term" file just to update the log position that it stores.
-     * If the disk is full, we can do without the update: the old file stays in
-     * place, with the correct term and vote. */
+    /* The "term" file also records how much of the log is fsynced, so rewrite
+     * it. A full disk is not an error here: the old file still has the right
+     * term and vote. */
     return term_write(s, s->current_term, s->voted_for, error) == 0 ||
                    storage_is_full(error)
                ? 0
@@ -245,12 +241,9 @@ static int identity_read(struct storage *s, const uint8_t block[BLOCK_BYTES],
     return 0;
 }
 
-/* Salvages the cluster id and server id from a corrupt "identity" file, and
- * invents any id that is missing.
- *
- * Only disaster recovery calls this, to turn the directory into a new cluster.
- * The ids may be wrong, but that is harmless: the server will never again talk
- * to the cluster that knew the real ones. */
+/* Reads the cluster id and server id from a corrupt "identity" file, and makes
+ * up any that is missing. A wrong id is harmless, because this directory is
+ * about to become a new cluster. */
 static int identity_guess(struct storage *s, const uint8_t block[BLOCK_BYTES],
                           struct storage_error *error)
 {

@@ -56,18 +56,17 @@ struct wal_queue {
 
 /* The state stored in the "identity" file. It tells startup whether a crash
  * interrupted the server while it was creating a cluster or moving to another.
- * The values are part of the file format and must not change. */
+ * The values are part of the file format and must not change. Values above 1
+ * need version 2 of that format. */
 enum identity_state {
-    /* The normal state: the server is not creating or changing its cluster. */
+    /* The usual state: the server's cluster id is permanent, or it has none
+     * yet. */
     IDENTITY_FINAL = 0,
     /* The server is creating a new cluster. If startup finds this state, the
      * attempt was interrupted, and its partial data is deleted. */
     IDENTITY_BOOTSTRAPPING = 1,
-    /* The server has created a cluster, but no client has written to it yet.
-     * The server can therefore still move to another cluster without losing new
-     * data.
-     *
-     * This state and the following ones need version 2 of the file format. */
+    /* The server has created a cluster that no client has written to yet. It
+     * may still abandon that cluster and join another. */
     IDENTITY_PROVISIONAL = 2,
     /* The server is moving to another cluster. Its log, snapshots, term and
      * vote belong to the old cluster, so the next startup deletes them. */
@@ -128,10 +127,9 @@ struct storage {
     /* True if the file that sets aside disk space for emergencies exists
      * (disk_full.c). */
     bool has_reserve;
-    /* When we last ran out of space while creating the "reserve" file, which
-     * sets aside disk space for emergencies; 0 if the last attempt found room.
-     * The value is time() / PAUSE_S, and we retry only once that quotient has
-     * changed. */
+    /* Limits how often we retry creating the "reserve" file on a full disk
+     * (disk_full.c). Time is divided into periods of PAUSE_S seconds. This is
+     * the period in which the last attempt failed, or 0. */
     time_t reserve_at;
     time_t space_checked_s; /* when free disk space was last measured */
     struct loaded_wal loaded;
@@ -161,9 +159,8 @@ struct storage {
     /* The term of the log's last entry, counting entries that still wait to be
      * written; 0 if unknown. */
     raft_term queue_last_term;
-    /* A request to truncate the log at or below this index is rejected. It is
-     * the index just before the log's first entry. It is set when the log is
-     * loaded or replaced by a snapshot, but not by compaction. */
+    /* A request to truncate the log at or below this index is rejected. Set to
+     * the log's first index minus 1 whenever the log is loaded or reset. */
     raft_index queue_base;
     /* Compaction may delete the entries up to this index. */
     raft_index compact_through;
@@ -236,10 +233,9 @@ int term_record_wal_end(struct storage *s, struct storage_error *error);
 
 /* ---- cluster_identity.c ------------------------------------------------- */
 
-/* Opens a spare file descriptor if the cluster id is provisional, meaning that
- * the server may still move to another cluster. With the spare,
- * storage_finalize_cluster_id() can later make the id permanent even if the
- * process is out of descriptors. */
+/* Reserves a file descriptor for storage_finalize_cluster_id(), so that it can
+ * open a file even if the process runs out. Does nothing if the cluster id is
+ * already permanent. */
 int identity_prepare_finalize(struct storage *s, struct storage_error *error);
 /* Fails if an earlier process started to turn this directory into a new cluster
  * (storage_force_new_cluster()) and did not finish. */
@@ -261,7 +257,7 @@ int rescue_skip(struct storage *s, const struct storage_error *error);
 int wal_tail_recover(struct storage *s, struct segment_reader *reader,
                      struct storage_error *error);
 
-/* ---- wal_queue.c, wal_batch.c, wal_writer.c and storage.c ---------------- */
+/* ---- Functions that write the log and track storage failures ------------- */
 
 /* Frees the queue's buffer, discarding its records. */
 void wal_queue_free(struct wal_queue *queue);
@@ -287,16 +283,15 @@ void wal_writer_stop(struct storage *s);
  * the struct storage. */
 bool disk_full_wait(void *waiter, int errno_value);
 /* The full-disk callback for writes that should fail rather than wait for
- * space, such as snapshot writes. Always returns false, which tells the caller
- * not to retry. On EDQUOT, it also sets hit_quota in `waiter`, the struct
- * storage. */
+ * space. Records any quota error, and returns false, meaning "do not retry".
+ * `waiter` points to the struct storage. */
 bool disk_full_give_up(void *waiter, int errno_value);
 /* Measures the free disk space and updates the statistics. If there is enough
  * space, also creates the "reserve" file, which sets space aside for
  * emergencies. Call it on the writer thread, or before that thread starts. */
 void storage_measure_space(struct storage *s);
-/* Calls storage_measure_space() if time() has changed, or 1 MiB has been
- * written, since the last measurement. */
+/* Calls storage_measure_space() about once a second, and after each 1 MiB
+ * written. */
 void storage_measure_space_if_due(struct storage *s);
 
 /* ---- snapshot_*.c ---------------------------------------------------- */

@@ -3,27 +3,15 @@
  * snapshot_header.c - encodes and validates the header and checksums of a
  * snapshot file.
  *
- * The file consists of a header block (header_block.c), the cluster
- * configuration, and the body, which is the state machine's data. The block has
- * these fields, by byte offset:
- *
- *   16 u64 last included index
- *   24 u64 last included term
- *   32 u64 log index of the configuration
- *   40 u64 length of the body
- *   48 u32 checksum of the body
- *   52 u32 length of the configuration
- *   56 u32 checksum of the configuration
- *   60 u32 a number that identifies the state machine (0 except in backups)
- *
- * The block contains the checksums of the body and the configuration. The
- * block's own checksum can therefore stand for the whole file. */
+ * The file has three parts: a header, the cluster configuration, and the state
+ * machine's data (the body). docs/storage.md gives the exact layout. */
 #include <stdlib.h>
 
 #include "raft/base/bytes.h"
 #include "raft/storage/crc32c.h"
 #include "raft/storage/internal.h"
 
+/* Byte offsets of the fields in a snapshot file's header. */
 enum {
     LAST_INDEX_AT = 16,
     LAST_TERM_AT = 24,

@@ -139,9 +139,8 @@ snapshot_file_receive(struct storage *s, const struct raft_snapshot *metadata,
 {
     struct raft_snapshot announced = *metadata;
 
-    /* The leader sends the cluster configuration inside the snapshot file, so
-     * we learn it only when the whole file has arrived. Leave it empty until
-     * then. */
+    /* We do not know the cluster configuration yet. It arrives inside the
+     * snapshot file. */
     announced.config = (struct raft_config){0};
     if (check_metadata(s, &announced, BLOCK_BYTES, error) != 0 ||
         snapshot_check_space(s, &announced, error) != 0) {
@@ -217,11 +216,9 @@ static int write_header(struct snapshot_file_writer *w,
                       BLOCK_BYTES + (size_t)w->config_bytes, 0, error);
 }
 
-/* Checks a snapshot that was written again to repair a corrupt file. Its
- * checksum must be the one that the file had before the damage.
- *
- * A follower may have received the start of the old file, and will get the rest
- * from the new file. The two parts must fit together. */
+/* Checks that a snapshot rewritten to replace a corrupt file has the original
+ * checksum. The bytes must be identical, because a follower may get part of the
+ * snapshot from each file. */
 static int check_rewritten(const struct snapshot_file_writer *w,
                            struct storage_error *error)
 {

@@ -22,11 +22,7 @@ static int fail_directory(struct storage_error *error, const struct disk *d,
 }
 
 /* Rejects a data directory that other users can write to, because they could
- * alter the term, vote and log.
- *
- * A directory of our own that is merely group-writable is made private instead.
- * Kubernetes needs this, because it makes a volume group-writable at each
- * mount. */
+ * alter the term, vote and log. */
 static int check_mode(struct storage *s, struct storage_error *error)
 {
     const struct disk *d = &s->disk;
@@ -36,6 +32,9 @@ static int check_mode(struct storage *s, struct storage_error *error)
     if (mode < 0) {
         return fail_io(error, d, "", "read permissions", errno);
     }
+    /* If only the group has extra write access, try to remove that access
+     * instead of failing. Kubernetes makes a volume group-writable at each
+     * mount. */
     s->was_open_to_group = (mode & 0022) == 0020 &&
                            (d->ops->make_private == NULL ||
                             d->ops->make_private(d->ops->self, d->directory));
@@ -246,13 +245,9 @@ static int load(struct storage *s, struct raft_start *start,
     if (found < 0 && rescue_skip(s, error) != 0) {
         return -1;
     }
-    /* Load the snapshot's metadata and the log. Then note where the log ends,
-     * in the separate "term" file.
-     *
-     * Raft may now acknowledge the loaded entries, so they must never be lost
-     * silently. Suppose that the last one is damaged later. Without the note,
-     * the next startup would take it for an interrupted write, and discard
-     * it. */
+    /* Load the snapshot's metadata and the log, and record on disk where the
+     * log ends. If a loaded entry is damaged later, startup will then report
+     * the damage instead of discarding the entry. */
     if (snapshots_find(s, error) != 0 || wal_load(s, error) != 0 ||
         term_record_wal_end(s, error) != 0) {
         return -1;

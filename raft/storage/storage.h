@@ -2,31 +2,12 @@
  *
  * storage.h - a server's data directory: its identity, its term and vote, and
  * the write-ahead log (WAL). Snapshots are in snapshot_files.h, and
- * docs/storage.md describes the file formats.
+ * docs/storage.md describes the file formats. Only raft/storage/ may write,
+ * fsync or rename files (`make layers` checks this).
  *
- * Only raft/storage/ may write, fsync or rename files (`make layers` checks
- * this). It does so through the operations in file_ops.h, so that tests can
- * substitute a disk that loses data.
- *
- * A server uses these functions in this order:
- *
- * 1. storage_open() opens the directory.
- * 2. On the first start only, storage_bootstrap_cluster() or
- *    storage_join_cluster() gives the directory a cluster.
- * 3. storage_load() reads the saved state.
- * 4. storage_start_writer() starts the thread that writes to disk.
- * 5. storage_interface() returns the callbacks for raft_node_create().
- * 6. storage_loaded_free() frees the saved state, once raft_node_start() has
- *    copied it.
- * 7. storage_flush() starts the queued writes. Call it now, and after each
- *    batch of inputs.
- * 8. storage_close() closes the directory.
- *
- * Call them from one thread at a time, normally the thread that runs Raft.
- *
- * On failure, a function returns -1 or NULL and fills in *error. A failure
- * never destroys durable data, and never makes incomplete data look
- * complete. */
+ * Call these functions from one thread at a time. On failure, they return -1 or
+ * NULL and fill in *error. A failure never destroys durable data, and never
+ * makes incomplete data look complete. */
 #ifndef RAFT_STORAGE_STORAGE_H
 #define RAFT_STORAGE_STORAGE_H
 
@@ -35,6 +16,18 @@
 #include "raft/raft.h"
 #include "raft/storage/file_ops.h"
 
+/* An open data directory. A server uses it in this order:
+ *
+ *   1. storage_open() opens the directory.
+ *   2. storage_bootstrap_cluster() or storage_join_cluster() stores the
+ *      cluster id, on the first start only.
+ *   3. storage_load() reads the saved state.
+ *   4. storage_start_writer() starts the thread that writes to disk.
+ *   5. storage_interface() returns the callbacks for raft_node_create().
+ *   6. storage_loaded_free() frees the saved state, after raft_node_start().
+ *   7. storage_flush() starts the queued writes, after startup and after each
+ *      batch of inputs.
+ *   8. storage_close() closes the directory. */
 struct storage;
 
 enum storage_error_code {
@@ -86,17 +79,13 @@ struct storage_settings {
 };
 
 /* Opens and locks a server's data directory, creating it with mode 0700 if
- * necessary. On first use, chooses a random id for the server and stores it
- * there.
- *
- * Fails if other users can write to the directory. As an exception, a directory
- * of our own that is merely group-writable is made private.
- *
- * `ops` must stay valid until storage_close(). `directory` is copied.
- * `settings` may be NULL for the defaults. */
-struct storage *storage_open(const char *directory, const struct file_ops *ops,
-                             const struct storage_settings *settings,
-                             struct storage_error *error);
+ * necessary. On first use, stores a random server id there. Fails if other
+ * users can write to the directory (but see storage_was_open_to_group()). */
+struct storage *storage_open(
+    const char *directory,      /* copied */
+    const struct file_ops *ops, /* must stay valid until storage_close() */
+    const struct storage_settings *settings, /* NULL for the defaults */
+    struct storage_error *error);
 
 /* Returns true if the data directory was group-writable when it was opened. In
  * that case, storage_open() has removed the group's access. */
@@ -130,18 +119,11 @@ int storage_set_machine_name(struct storage *s, const char *name,
                              struct storage_error *error);
 
 /* Loads the term, the vote, the log and the newest snapshot's metadata into
- * *start. The loaded data is valid until storage_loaded_free().
+ * *start. The data is valid until storage_loaded_free().
  *
- * Fails with STORAGE_ECORRUPT if data is corrupt, except in two cases:
- *
- * - Invalid records from the log's last write are discarded, because a crash
- *   probably interrupted that write.
- * - A corrupt snapshot is skipped if an older snapshot or the log can replace
- *   it.
- *
- * Also fails if a crash left disaster recovery half done (see
- * storage_force_new_cluster()). The error is then STORAGE_EIO, with errno_value
- * 0. */
+ * Repairs what it safely can, such as a log write that a crash interrupted.
+ * Other damage gives STORAGE_ECORRUPT. See "Crash recovery" in
+ * docs/storage.md. */
 int storage_load(struct storage *s, struct raft_start *start,
                  struct storage_error *error);
 /* Frees the log entries that storage_load() read into memory. */
@@ -211,23 +193,17 @@ int storage_bootstrap_from_snapshot(struct storage *s,
  * call fails, the server must stop. */
 int storage_finalize_cluster_id(struct storage *s, struct storage_error *error);
 
-/* Abandons the cluster that this server has just created, and joins the cluster
- * with the given id. The server keeps its server id, but loses its log,
- * snapshots, term and vote.
+/* Durably moves this server from the cluster that it has just created to the
+ * cluster `cluster_id`. The server loses its log, snapshots, term and vote.
+ * After a success, call only storage_close().
  *
- * The call stops the writer thread and durably stores the new id. Afterwards,
- * call only storage_close(). The next storage_open() deletes the old data.
- *
- * Two errors change nothing; after any other, the server must stop:
- *
- * - EEXIST: the server may no longer leave its cluster (see
- *   storage_finalize_cluster_id()).
- * - EINVAL: cluster_id is 0 or the current id. */
+ * Fails with EEXIST if the current cluster id is already permanent, and with
+ * EINVAL if cluster_id is 0 or unchanged. Those two errors change nothing.
+ * After any other, the server must stop. */
 int storage_switch_cluster(struct storage *s, uint64_t cluster_id,
                            struct storage_error *error);
 
-/* Starts turning this directory into a new cluster with a new id, to recover
- * from quorum loss. The whole procedure is:
+/* To recover from the loss of a majority, turn one server into a new cluster:
  *
  *   1. Call storage_force_new_cluster().
  *   2. Call storage_load(), unless the storage is already loaded.
@@ -236,13 +212,14 @@ int storage_switch_cluster(struct storage *s, uint64_t cluster_id,
  *      and storage_write_queued().
  *   5. Call storage_new_cluster_ready().
  *
- * Each step is durable on return. The writer thread must not be running.
+ * After a crash, start again at step 1. Until you do, storage_load() fails with
+ * STORAGE_EIO and an errno_value of 0. */
+
+/* Starts turning this directory into a new cluster, by durably storing a new
+ * cluster id. The writer thread must not be running.
  *
- * After a crash between the steps, the new process must start again at step 1.
- * If it skips that step, storage_load() fails.
- *
- * Fails with EINVAL, changing nothing, if the directory is uninitialized or if
- * cluster_id is 0 or the old cluster's id. */
+ * Fails with EINVAL, changing nothing, if the directory has no cluster, or if
+ * cluster_id is 0 or the old id. */
 int storage_force_new_cluster(struct storage *s, uint64_t cluster_id,
                               struct storage_error *error);
 /* Completes the recovery that storage_force_new_cluster() started, so that the

@@ -84,12 +84,9 @@ struct segment {
     struct disk_file file;
     /* The segment's number, from 1; 0 if no segment is open yet. */
     uint32_t number;
-    /* A random seed for the checksum of each record header, which keeps clients
-     * from forging a header.
-     *
-     * Startup scans the bytes after a damaged record for valid headers, and
-     * those bytes include client data. A forged header there could make an
-     * interrupted write look like corruption. */
+    /* A random seed for the checksum of each record header. Without it, a
+     * client could store bytes that look like a valid record, and mislead crash
+     * recovery. */
     uint32_t salt;
     uint32_t end;    /* the file offset for the next record */
     uint32_t synced; /* the file is durable up to this offset */
@@ -180,21 +177,16 @@ bool wal_compact_one(struct storage *s);
  * startup. */
 int wal_remove_other_segments(struct storage *s, uint32_t first, uint32_t last,
                               struct storage_error *error);
-/* Finds the oldest log file (segment) that must be loaded, and stores its
- * number in *number; 0 means that there is no log. Segments before a gap in the
- * numbering are left out. So are those that a later segment marks as obsolete.
+/* Sets *number to the oldest log file (segment) that must be loaded, or to 0 if
+ * there is no log.
  *
- * Fails if a segment header is corrupt, or if log entries are missing. *number
- * then identifies the faulty segment, for wal_skip_corrupt(). It is 0 if the
- * log cannot be repaired by leaving segments out. */
+ * Fails if a segment header is corrupt or entries are missing. In that case,
+ * *number is set to the value to pass to wal_skip_corrupt(). */
 int wal_find_first_segment(struct storage *s, uint32_t *number,
                            struct storage_error *error);
-/* Called when loading has failed at log file (segment) `number`. During
- * disaster recovery, excludes the corrupt part of the log and returns 0, so
- * that the caller can retry loading. Returns -1 if the error cannot be skipped.
- *
- * If the snapshot covers the corrupt part, we keep the segments after it.
- * Otherwise we keep the segments before `number`. */
+/* Handles a failure to load log file (segment) `number`. Normally just returns
+ * -1. If the is_rescue setting allows it, drops the corrupt part of the log and
+ * returns 0. The caller should then load the log again. */
 int wal_skip_corrupt(struct storage *s, uint32_t number,
                      const struct storage_error *error);
 

@@ -12,15 +12,12 @@
 
 #include "raft/storage/internal.h"
 
-/* Tracks the progress through a batch of records, with two offsets into the
- * batch. Records before cursor.run have been written. Records between
- * cursor.run and cursor.at have their checksums, and are waiting to be
- * written. */
+/* Tracks the progress of writing a batch of records to disk. */
 struct cursor {
     uint8_t *bytes;
     size_t byte_count;
-    size_t run;
-    size_t at;
+    size_t run; /* offset of the first record that is not written yet */
+    size_t at;  /* offset of the next record to prepare for writing */
 };
 
 static int write_run(struct storage *s, struct cursor *cursor,

@@ -106,11 +106,7 @@ static int note_number(void *context, const char *name)
     return 0;
 }
 
-/* Deletes the segment files numbered below `first` or above `last`.
- *
- * The loop visits each number only once, from the highest down. It therefore
- * ends even in a dry run, where deleting a file does nothing
- * (net/replica/recovery/dry_run_files.c). */
+/* Deletes the segment files numbered below `first` or above `last`. */
 int wal_remove_other_segments(struct storage *s, uint32_t first, uint32_t last,
                               struct storage_error *error)
 {
@@ -132,6 +128,9 @@ int wal_remove_other_segments(struct storage *s, uint32_t first, uint32_t last,
             disk_unlink(d, name, error) != 0) {
             return -1;
         }
+        /* Look only at lower numbers from now on. In a dry run
+         * (dry_run_files.c), deleted files stay in place, so we could otherwise
+         * loop forever. */
         search.below = search.found;
     }
 }
@@ -270,11 +269,9 @@ int wal_skip_corrupt(struct storage *s, uint32_t number,
     if (number == 0 || rescue_skip(s, error) != 0) {
         return -1;
     }
-    /* Try to drop the start of the log, up to and including the corruption.
-     * That loses nothing if the snapshot covers the dropped entries.
-     *
-     * The corruption may be at the end of the previous segment, so first try
-     * starting at `number`. Failing that, try the next segment. */
+    /* Loading failed at log file `number`. Try to start the log at that file or
+     * the next, dropping all older files. Nothing is lost if the snapshot
+     * covers the dropped entries. */
     for (uint32_t at = number; at <= number + 1; at++) {
         if (at > s->first_segment && can_begin_at(s, at)) {
             s->first_segment = at;
@@ -284,11 +281,12 @@ int wal_skip_corrupt(struct storage *s, uint32_t number,
     if (d->ops->list(d->ops->self, d->directory, note_number, &search) != 0) {
         return -1;
     }
+    /* The start of the log cannot be dropped, so keep only the files before
+     * `number`. */
     s->first_segment = 0;
     s->last_segment = search.found;
-    /* We have just dropped segment `number` and all later ones, on purpose.
-     * Forget which segment was the newest, or check_last() would report it as
-     * lost. */
+    /* We have dropped the newest log files on purpose. Forget that they were
+     * ever fsynced, or loading would report them as lost. */
     s->durable_segment = 0;
     return 0;
 }

@@ -193,10 +193,9 @@ static void replay_record(struct loaded_wal *loaded,
     loaded->record_count++;
     if (record->type == RECORD_TRUNCATE &&
         record->index < loaded->first_index) {
-        /* The truncation reaches back into a log file that compaction has since
-         * deleted. For example, loading began at entry 100, and this record
-         * deletes everything from entry 90. Drop all loaded entries, and
-         * continue from 90. A snapshot covers the entries before that. */
+        /* This log record deletes entries from before the first one that we
+         * loaded. For example, we loaded from index 100, and it deletes from 90
+         * on. The log is then empty, and continues at 90. */
         loaded->first_index = record->index;
         loaded->count = 0;
     } else if (record->type == RECORD_TRUNCATE) {
@@ -248,9 +247,8 @@ static int replay(struct storage *s, struct segment_reader *reader,
     return 0;
 }
 
-/* Does the bookkeeping when loading reaches a new log file (segment). The
- * previous file, `before`, goes on the list of finished files, s->closed. If
- * there is no previous file, the new one determines the log's first index. */
+/* Adds `before`, the log file that was just loaded, to the list of finished
+ * files. `reader` is the next file to load. */
 static int close_previous_segment(struct storage *s,
                                   const struct segment_reader *before,
                                   const struct segment_reader *reader,
@@ -259,6 +257,7 @@ static int close_previous_segment(struct storage *s,
     const raft_index first_index = reader->header.first_index;
 
     if (before->at == 0) {
+        /* `reader` is the first log file, so it says where the log begins. */
         s->loaded.first_index = first_index;
         return 0;
     }

@@ -1,21 +1,11 @@
 /* SPDX-License-Identifier: MIT
  *
- * wal_segment.c - creates and appends to the active segment, the newest file of
- * the WAL.
+ * wal_segment.c - creates and appends to the newest file (segment) of the
+ * write-ahead log.
  *
- * A segment consists of a header block (header_block.c), records, and then
- * zeros. The block has these fields, by byte offset:
- *
- *   16 u32 segment number
- *   20 u32 salt: a random seed for the checksum of each record header
- *   24 u32 offset at which the previous segment's records end
- *   32 u64 index of the first entry
- *   40 u32 1 if the log was discarded here, making older segments obsolete
- *
- * The zeros are written in advance, because fsync is faster when the file's
- * size does not change. Filling a whole 16 MiB segment at once would delay log
- * writes, so the file grows by 256 KiB at a time. The writer thread normally
- * adds the zeros while it is idle. */
+ * A segment holds a header, then records, then zeros (see docs/storage.md). The
+ * zeros are written in advance, because fsync is faster when the file's size
+ * does not change. */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -24,6 +14,7 @@
 #include "raft/storage/file_ops.h"
 #include "raft/storage/internal.h"
 
+/* Byte offsets of the fields in a log file's header (struct segment_header). */
 enum {
     NUMBER_AT = 16,
     SALT_AT = 20,
@@ -34,6 +25,8 @@ enum {
     IS_RESET_AT = 40
 };
 
+/* A log file is extended with this many zeros at a time. Filling the whole file
+ * at once would delay log writes. */
 #define ZERO_STEP_BYTES (256u << 10)
 
 static const char prefix[] = "log-";

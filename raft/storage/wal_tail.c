@@ -1,21 +1,12 @@
 /* SPDX-License-Identifier: MIT
  *
- * wal_tail.c - recovers the end of the WAL at startup, after a possible crash.
+ * wal_tail.c - recovers the end of the write-ahead log after a crash.
  *
- * An invalid record is either torn or corrupt. A torn record was only partly
- * written when the server crashed. It was never acknowledged, so it can be
- * discarded. A corrupt record was damaged after its fsync, and is an error.
+ * If an invalid record is known to have been fsynced, we report corruption.
+ * Otherwise we assume that the crash interrupted its write, and discard it.
+ * That guess can be wrong, so the caller must warn about discarded data.
  *
- * To tell the two apart, we look for proof that the invalid record had been
- * fsynced. Three places can hold that proof:
- *
- *   - The next segment's header says where this segment's records end.
- *   - Each later record says how much of the file had been fsynced.
- *   - The "term" file says how much of the WAL had been fsynced.
- *
- * Without proof, we assume that the record is torn. That can be wrong, because
- * after a crash nothing shows whether the very last write was fsynced. The
- * caller must therefore warn about discarded data (storage_torn_tail()). */
+ * See "Torn writes and corruption" in docs/storage.md. */
 #include <stdio.h>
 
 #include "raft/storage/internal.h"
@@ -35,9 +26,9 @@ bool segment_reader_is_corrupt(const struct segment_reader *reader)
     return false;
 }
 
-/* Returns true if the log is known to have been fsynced beyond reader->at,
- * where replay stopped. The proof can come from the "term" file, or from an
- * intact record header further on in this file. */
+/* Returns true if the log is known to have been fsynced beyond reader->at. The
+ * "term" file and every log record each store how far the log had been
+ * fsynced. */
 static bool is_named_durable(const struct storage *s,
                              const struct segment_reader *reader)
 {
@@ -74,12 +65,9 @@ static void note_torn(struct storage_torn_tail *torn,
     torn->byte_count = end - reader->at;
 }
 
-/* Truncates the segment after its last valid record, to remove the remains of
- * an interrupted write.
- *
- * Overwriting the remains later would not be enough. Suppose that a write of
- * records A and B tore A but left B intact. If a new record of A's size then
- * replaced A, the next startup would also replay the stale B. */
+/* Truncates the log file after its last valid record, to remove the remains of
+ * an interrupted write. Those remains may include intact records, which a later
+ * startup could replay by mistake. */
 static int truncate_tail(struct disk *d, struct segment *segment,
                          const struct segment_reader *reader,
                          struct storage_error *error)

@@ -53,8 +53,8 @@ static int preallocate(struct storage *s, bool *is_full,
 {
     const uint32_t before = s->segment.zeroed;
 
-    /* If the disk is full, give up instead of waiting for space. Extending the
-     * log file in advance is only an optimization. */
+    /* Extending the log file in advance is only an optimization. So if the disk
+     * is full, skip it instead of waiting for space. */
     s->disk.wait_for_space = NULL;
     const int result =
         segment_preallocate(&s->disk, &s->segment, s->segment_bytes, error);
