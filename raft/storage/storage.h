@@ -156,15 +156,12 @@ const struct storage_error *storage_corrupt_snapshot(const struct storage *s);
 int storage_join_cluster(struct storage *s, uint64_t cluster_id,
                          struct storage_error *error);
 
-/* Creates a new cluster in a directory that has none yet. Call this before
- * storage_load().
+/* Durably creates a cluster in a directory that has none. The log starts with
+ * the entry `first`, in term 1. Call this before storage_load(). If a crash
+ * interrupts the call, the next startup undoes it.
  *
- * Durably stores the cluster id, sets the term to 1, and makes `first` log
- * entry 1. If a crash interrupts the call, the next startup undoes it.
- *
- * Set is_provisional if the server may yet find another cluster that it should
- * join instead. storage_switch_cluster() is then allowed, until
- * storage_finalize_cluster_id() makes the id permanent. */
+ * If is_provisional is true, the server may still leave for another cluster
+ * (see storage_switch_cluster()). */
 int storage_bootstrap_cluster(struct storage *s, uint64_t cluster_id,
                               const struct raft_entry *first,
                               bool is_provisional, struct storage_error *error);
@@ -176,11 +173,9 @@ int storage_bootstrap_cluster(struct storage *s, uint64_t cluster_id,
  *   2. Write a snapshot with this server as the only member (snapshot_files.h).
  *   3. Call storage_join_cluster() with the new cluster id.
  *
- * After a crash before step 3, the next startup undoes these steps.
- *
- * Several servers may restore the same backup, and must then end up in one
- * cluster. So storage_switch_cluster() is allowed afterwards, until
- * storage_finalize_cluster_id() makes the id permanent. */
+ * After a crash before step 3, the next startup undoes these steps. After step
+ * 3, the server may still leave for another cluster (see
+ * storage_switch_cluster()). */
 int storage_bootstrap_from_snapshot(struct storage *s,
                                     struct storage_error *error);
 
