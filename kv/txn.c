@@ -33,13 +33,9 @@ void kv_txn_free(struct kv_txn *txn)
     }
 }
 
-/* The store keeps a separate record for each lock that a client holds. Deleting
- * keys by prefix leaves their lock records behind. Removing all of those at
- * once could delay heartbeats, so each call handles one key.
- *
- * The delay is invisible to clients. Transactions never read lock records, and
- * other readers see the state from before the transaction until the cleanup
- * ends. */
+/* Cleans up after a delete by prefix, one key per call, so as not to delay
+ * heartbeats. If the key was locked, removes the separate record of that lock.
+ * Returns true if more keys remain. */
 bool kv_txn_release_next_lock(struct kv *kv)
 {
     struct kv_deleted_tree *const tree =
@@ -51,13 +47,15 @@ bool kv_txn_release_next_lock(struct kv *kv)
         const struct kv_pair *const current =
             kv_tree_find(kv->root, key.key, key.key_bytes);
 
-        /* Remove the record of the deleted key's lock. However, the transaction
-         * may have re-created the key and locked it for its previous holder. In
-         * that case the record is still needed. */
+        /* If the transaction re-created the key and locked it for the same
+         * session, the lock is still valid. Otherwise release it. */
         if (current == NULL || current->session != deleted->session) {
             kv_mutate_unlock(kv, deleted->session, &key);
         }
     }
+    /* Clients never see a half-finished cleanup. Until it ends, readers get the
+     * state from before the transaction. Transactions themselves never read the
+     * lock records that we remove. */
     tree->keys.first++;
     if (tree->keys.first == tree->keys.end) {
         kv_tree_release_later(tree->root, &kv->gone);
@@ -156,13 +154,11 @@ enum kv_result kv_txn_apply(struct kv *kv, struct kv_command_reader reader)
         kv_txn_drop_deleted_trees(kv);
     }
     kv->rest.is_left = kv->deleted_tree_count > 0;
-    /* A rollback puts the items that the transaction removed back into the
-     * tree, so they must leave the garbage list (kv->gone). Otherwise a later
-     * write could add one of them a second time, and corrupt the list.
-     *
-     * Despite its name, kv_tree_free() only unlinks these items here, because
-     * the old tree (`before`) still refers to them. */
+    /* On rollback, the items that the transaction removed return to the tree,
+     * so take them off the garbage list. Otherwise a later write could add one
+     * twice, and corrupt the list. */
     while (!holds && kv->gone != gone_before) {
+        /* This frees nothing, because the old tree still refers to the item. */
         kv->gone = kv_tree_free(kv->gone, 1);
     }
     kv_tree_release_later(holds ? before : kv->root, &kv->gone);

@@ -1,16 +1,10 @@
 /* SPDX-License-Identifier: MIT
  *
- * txn.h - transactions: lists of operations that are applied atomically, with a
- * result for each operation.
+ * txn.h - collects the results of a transaction: a list of operations that are
+ * applied atomically.
  *
- * The results are available only to a caller that asks for them in advance:
- *
- * 1. Choose a number, the ticket, and put it in the transaction's log entry.
- * 2. Before the entry is applied, pass a struct kv_txn with the same ticket to
- *    kv_txn_begin().
- * 3. Once the entry is applied, read the results from that struct.
- *
- * Any thread may call these functions. */
+ * To receive the results, call kv_txn_begin() before the transaction's log
+ * entry is applied. Any thread may call these functions. */
 #ifndef KV_TXN_H
 #define KV_TXN_H
 
@@ -24,17 +18,18 @@ enum { KV_TXN_READ_BYTES = 8 << 20, KV_TXN_PAIR_BYTES = 200 };
 
 struct kv_txn_result {
     enum kv_result result;
-    /* A counted reference to the data that the operation returns. Read it with
-     * kv_txn_each().
-     *
-     * Usually this is one key-value pair as the operation left it, or NULL if
-     * the key is missing. For KV_GET_TREE it is the root of a whole tree, and
-     * `span` selects the matching pairs. */
+    /* A counted reference to the key-value pairs that the operation returns, as
+     * they were right after it ran. NULL if the key is missing. Read the pairs
+     * with kv_txn_each(). */
     struct kv_item *held;
+    /* For a read by prefix, `held` is a whole tree, and this range selects the
+     * matching pairs. */
     struct kv_span span;
 };
 
 struct kv_txn {
+    /* A nonzero number that identifies the transaction. The caller chooses it,
+     * and puts the same number in the transaction's log entry. */
     uint64_t ticket;
     bool has_results;
     struct kv_txn_result results[KV_MAX_TXN_OPERATIONS];

@@ -97,9 +97,8 @@ static bool affects(const struct kv *kv, const struct kv_range *range,
     if (is_within(range, &watch->range)) {
         return true;
     }
-    /* A deleted prefix may be wider than the watched range. Suppose that "a/"
-     * is deleted while a client watches "a/b". The client is notified only if a
-     * key that it watches exists. */
+    /* Suppose that a client watches "a/b", and all keys under "a/" are about to
+     * be deleted. Notify the client only if "a/b" exists now. */
     return is_within(&watch->range, range) &&
            kv_first(kv->root, kv_span_of(kv->root, &watch->range)) != NULL;
 }

@@ -21,10 +21,6 @@ bool net_switch_is_pending(const struct net_peer *peer)
            peer->connection.switch_requested;
 }
 
-/* We may have asked this peer to leave its cluster and join ours. That request
- * becomes obsolete if `target` names a different server, or has a different
- * request_switch flag. In that case, cancel the request and forget any
- * refusal. */
 void net_switch_retarget(struct net *net, struct net_peer *peer,
                          const struct net_target *target)
 {
@@ -45,11 +41,6 @@ void net_switch_retarget(struct net *net, struct net_peer *peer,
     }
 }
 
-/* Asks a peer to leave its cluster and join ours, if the application has set
- * net_target.request_switch for that peer.
- *
- * Returns the reason to close the connection, or NULL if we are now waiting for
- * the peer's reply. That wait ends when the handshake times out. */
 const char *net_switch_send_request(struct net *net, struct net_peer *peer)
 {
     struct net_connection *const connection = &peer->connection;
@@ -58,13 +49,15 @@ const char *net_switch_send_request(struct net *net, struct net_peer *peer)
         return net_reason_foreign_cluster;
     }
     if (connection->protocol_version < frame_version_of(FRAME_SWITCH_CLUSTER)) {
-        /* The peer is too old to understand a request to leave its cluster and
-         * join ours. Act as if it had declined. */
+        /* The peer's protocol version has no SWITCH_CLUSTER frame, so we cannot
+         * ask it to join our cluster. Treat that as a refusal. */
         peer->declined = true;
     }
     if (peer->declined) {
         return net_reason_foreign_cluster;
     }
+    /* If we have already asked, keep waiting until the peer answers or the
+     * handshake times out. */
     if (connection->switch_requested) {
         return NULL;
     }
@@ -86,15 +79,14 @@ static const char *decline(struct net *net, struct net_connection *connection)
     return net_connection_send_empty(net, connection, FRAME_DECLINED);
 }
 
-/* Handles a request that this server leave its cluster and join the sender's. A
- * leader sends this request before it adds us as a member.
- *
- * Repeats on the same connection are ignored. Otherwise a sender could trigger
- * the callback endlessly, or fill our send queue with replies. */
+/* Another cluster's leader wants to add this server as a member, and asks us to
+ * leave our current cluster. The application decides whether to agree. */
 const char *net_switch_on_request(struct net *net,
                                   struct net_connection *connection,
                                   const struct frame_route *route)
 {
+    /* Accept only one request per connection. Otherwise a sender could flood
+     * the application with requests, or fill our send queue with replies. */
     if (!connection->foreign || connection->switch_requested ||
         route->to != net->self.server_id ||
         route->cluster_id != connection->hello.cluster_id) {

@@ -13,12 +13,8 @@
 
 #include "net/internal.h"
 
-/* Uses a peer's connection to us to choose the address for our own connection
- * to that peer. Returns NULL if the peer has not connected to us.
- *
- * Suppose that the peer connected to us, and we then failed to reach its
- * configured address. The peer has probably moved, so return the address that
- * it announced. Otherwise return the configured address. */
+/* Returns the address at which to dial a peer that has an open connection to
+ * us. Returns NULL if it has none. */
 static const char *announced_by(const struct net *net,
                                 const struct net_peer *peer)
 {
@@ -27,6 +23,9 @@ static const char *announced_by(const struct net *net,
 
         if (connection->fd >= 0 && net_is_member(net, connection) &&
             connection->hello.server_id == peer->target.server_id) {
+            /* If the configured address has failed since the peer connected,
+             * the peer has probably moved. Use the address from its HELLO frame
+             * then. */
             return peer->last_failure_ms > connection->opened_ms
                        ? connection->hello.raft_address
                        : peer->target.address;

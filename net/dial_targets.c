@@ -9,13 +9,9 @@
 
 #include "net/internal.h"
 
-/* Returns true if the existing `peer` can be reused to reach `target`. Their
- * addresses must match, and normally their server ids must be equal.
- *
- * If `exactly` is false, the ids also match in two more cases:
- *
- * - One of the ids is unknown (0).
- * - The peer last introduced itself with the target's id. */
+/* Returns true if `peer`, an existing outbound connection, leads to the server
+ * that `target` describes. The addresses must match. If `exactly` is true, the
+ * server ids must be equal too. */
 static bool is_peer_of(const struct net_peer *peer,
                        const struct net_target *target, bool exactly)
 {
@@ -28,17 +24,20 @@ static bool is_peer_of(const struct net_peer *peer,
     if (sought == target->server_id) {
         return true;
     }
+    /* Also accept an unknown id, or a server that gave the wanted id in its
+     * last handshake. */
     return !exactly &&
            (sought == RAFT_NO_SERVER || target->server_id == RAFT_NO_SERVER ||
             (peer->hello_known && peer->hello.server_id == target->server_id));
 }
 
-/* Searches old[], the peers that we have been dialing, for one to reuse for
- * `target`. Prefers a peer with exactly the same server id. Removes that peer
- * from old[] and returns it, or returns NULL if none matches. */
+/* Finds a connection in old[] that can be reused to reach `target`. Removes it
+ * from old[] and returns it, or returns NULL if there is none. */
 static struct net_peer *take_matching_peer(struct net_peer *old[], size_t count,
                                            const struct net_target *target)
 {
+    /* The first pass requires equal server ids. The second also accepts, for
+     * example, a server whose id is still unknown. */
     for (int exactly = 1; exactly >= 0; exactly--) {
         for (size_t i = 0; i < count; i++) {
             struct net_peer *const peer = old[i];
@@ -146,9 +145,9 @@ bool net_redial(struct net *net, raft_server_id server_id)
             continue;
         }
         peer->awaiting_hello = true;
-        /* After a failure, dial.c also tries addresses to which the peer may
-         * have moved. Forget the failure, so that the next attempt goes to the
-         * configured address. */
+        /* We want to learn who runs at the peer's configured address. Forget
+         * any failed connection attempt, or dial.c might try a different
+         * address next. */
         peer->last_failure_ms = 0;
         peer->backoff_ms = 0;
         if (peer->state == NET_PEER_WAITING) {

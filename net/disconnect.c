@@ -53,16 +53,14 @@ static uint32_t next_backoff(struct net *net, struct net_peer *peer)
     return half + next_random(net) % (half + 1);
 }
 
-/* Records a failed attempt to connect to a peer. Successive attempts try each
- * of the peer's IP addresses with each of our TLS keys. Returns true once they
- * have all failed, which means that the peer is unreachable.
- *
- * Only the error from the attempt that got furthest is kept for the operator.
- * For example, "member of another cluster" says more than "connection
- * refused". */
+/* Records a failed attempt to connect to a peer. Returns true if the peer is
+ * unreachable, meaning that every combination of IP address and TLS key has
+ * failed. */
 static bool record_failed_attempt(struct net_peer *peer,
                                   enum net_peer_state state, const char *reason)
 {
+    /* Keep the error from the attempt that got furthest. For example, "member
+     * of another cluster" tells the operator more than "connection refused". */
     if (peer->failed_attempts == 0 || state > peer->furthest) {
         peer->furthest = state;
         snprintf(peer->failure_reason, sizeof peer->failure_reason, "%s",

@@ -48,13 +48,9 @@ static bool is_same_server(const struct net_connection *existing,
            existing->hello.server_id == hello->server_id;
 }
 
-/* Checks whether another process is already connected with the server id in
- * `hello`. That happens if a data directory was copied. Returns that process's
- * connection, or NULL. The process counts as another one if it announced a
- * different address.
- *
- * The caller rejects the newcomer. If newcomers won, the two processes would
- * keep reconnecting and displacing each other. */
+/* Detects two processes that use the same server id, as happens when a data
+ * directory is copied. Returns a live connection that has the id in `hello` but
+ * announced a different address, or NULL. */
 static const struct net_connection *
 find_duplicate(const struct net *net, const struct net_connection *newest,
                const struct net_hello *hello)
@@ -109,11 +105,7 @@ static void close_older(struct net *net, const struct net_connection *newest)
 }
 
 /* Records the sender's HELLO and replies with ours, even if we reject the
- * sender. `rejection` is the reason for rejecting it, or NULL.
- *
- * If we accept a HELLO that is addressed to our id, we close the sender's older
- * connections. A HELLO addressed to id 0 closes nothing. Its sender is only
- * asking who we are, and may hang up after our reply. */
+ * sender. `rejection` is the reason for rejecting it, or NULL. */
 static const char *reply_to_hello(struct net *net,
                                   struct net_connection *connection,
                                   const struct frame *frame,
@@ -129,6 +121,9 @@ static const char *reply_to_hello(struct net *net,
         net->stats.frames_rejected++;
         net_log_rejection(net, connection->from, rejection);
     } else if (frame->route.to == net->self.server_id) {
+        /* This connection replaces the sender's earlier ones. That is not true
+         * of a HELLO addressed to id 0, whose sender may only be asking who we
+         * are. */
         close_older(net, connection);
     }
     const char *const reason = net_connection_send_hello(net, connection, id);
@@ -168,6 +163,8 @@ const char *net_inbound_on_hello(struct net *net,
         return "the peer's server id changed during the connection";
     }
     const char *rejection = check_server_ids(net, frame, text);
+    /* If two processes use one server id, the one that connected first wins.
+     * Otherwise they would keep reconnecting and displacing each other. */
     const struct net_connection *const first =
         rejection == NULL ? find_duplicate(net, connection, &frame->hello)
                           : NULL;

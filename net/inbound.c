@@ -36,15 +36,13 @@ oldest_non_member(const struct net *net, bool unidentified_only, size_t *count)
     return found;
 }
 
-/* Makes room for a new inbound connection if there are too many in total, or
- * too many from non-members. Closes the oldest connection from a non-member.
- *
- * A server without a cluster has no members yet, but must not evict its future
- * peers. It therefore favors connections that have completed the handshake.
- * Those do not count as non-members, and are closed last. */
+/* Limits the number of inbound connections. If there are too many in total, or
+ * too many from non-members, closes the oldest connection from a non-member. */
 static void evict_if_needed(struct net *net)
 {
     const bool is_full = net->inbound_count == NET_MAX_INBOUND;
+    /* Until we join a cluster, any server that has completed the handshake may
+     * be a future peer. Close its connection only as a last resort. */
     const bool has_no_cluster = net->self.cluster_id == 0;
     size_t count;
     struct net_connection *victim =

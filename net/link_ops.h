@@ -21,40 +21,36 @@ enum { NET_LINK_INBOUND = -1 };
     "files"
 
 /* The operations of an encryption layer, such as TLS. Only the thread that owns
- * the struct net calls them.
- *
- * `link` is the layer's state for one connection. It is NULL if the connection
- * is not encrypted.
- *
- * open(), receive() and send() return NULL on success. On failure, they return
- * the reason to close the connection. If receive() or send() would block, it
- * succeeds and reports 0 bytes. */
+ * the struct net calls them. */
 struct net_link_ops {
     void *self;
-    /* The number of ways to connect, called methods. Each pre-shared TLS key is
-     * one method. Plaintext is another, if it is allowed. We do not know which
-     * method a peer accepts, so we try them in turn. */
-    size_t method_count;
-    /* Starts encryption on socket `fd`, and stores the new state in *link.
-     * Returns NULL, or the reason to close the connection.
+    /* The number of ways to connect, called methods: one per pre-shared TLS
+     * key, plus plaintext if allowed. We try them in turn, because we do not
+     * know which a peer accepts.
      *
-     * For an inbound connection, `method` must be NET_LINK_INBOUND. For an
-     * outbound connection, it selects a way to connect, from 0 to method_count
-     * - 1. Selecting plaintext leaves *link NULL. */
+     * open() takes a method number, counting from 0, or NET_LINK_INBOUND for an
+     * inbound connection. */
+    size_t method_count;
+    /* Sets up a new connection on socket `fd`, and stores its encryption state
+     * in *link (NULL for plaintext). Returns NULL, or the reason to close the
+     * connection. */
     const char *(*open)(void *self, int fd, int method, void **link);
     /* Frees a connection's encryption state. The caller closes the socket. */
     void (*close)(void *link);
-    /* Reads up to `max` decrypted bytes, and sets *count to the number read. */
+    /* Reads up to `max` decrypted bytes, and sets *count to the number read (0
+     * if it would block). Returns NULL, or the reason to close the
+     * connection. */
     const char *(*receive)(void *link, uint8_t *to, size_t max, size_t *count);
-    /* Sends bytes and sets *count to the number accepted. The next call must
-     * begin with the remaining bytes, unchanged, because some of them may
-     * already have been encrypted. */
+    /* Sends bytes, and sets *count to the number accepted (0 if it would
+     * block). Returns NULL, or the reason to close the connection.
+     *
+     * The next call must begin with the remaining bytes, unchanged, because
+     * some may already have been encrypted. */
     const char *(*send)(void *link, const uint8_t *bytes, size_t byte_count,
                         size_t *count);
-    /* Returns true if the current settings still allow this connection. An
-     * encrypted connection is allowed if its pre-shared TLS key is still
-     * configured. A plaintext connection (`link` is NULL) is allowed if
-     * plaintext is. */
+    /* Returns false if the connection's TLS key is no longer configured. For an
+     * unencrypted connection (`link` is NULL), returns false if encryption is
+     * now required. */
     bool (*is_valid)(const void *self, const void *link);
 };
 

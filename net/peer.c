@@ -31,13 +31,11 @@ struct net_peer *net_peer_create(struct net *net,
 }
 
 /* Sends the peer's queued output. If the socket was full last time, does
- * nothing until it becomes writable.
- *
- * The handshake is different: TLS blocks our writes until the peer's answer
- * arrives, even though the socket has room. During the handshake we therefore
- * retry on every poll. */
+ * nothing until it becomes writable. */
 void net_peer_flush(struct net *net, struct net_peer *peer)
 {
+    /* During the handshake, always retry a blocked write. TLS is then waiting
+     * for data from the peer, rather than for room in the socket. */
     if (peer->state < NET_PEER_HANDSHAKING ||
         (peer->state == NET_PEER_OPEN && peer->connection.blocked) ||
         !net_connection_has_output(&peer->connection)) {
@@ -112,10 +110,9 @@ static const char *mark_open(struct net *net, struct net_peer *peer)
         net->now_ms + NET_PING_INTERVAL * (uint64_t)net->heartbeat_ms;
     net_log(net, "peer connected addr=%s id=%016" PRIx64, peer->dialled,
             peer->hello.server_id);
-    /* If we dialed without knowing the peer's id, our first HELLO only asked
-     * who is there. Send a second one, addressed to the real id, to show that
-     * we will use this connection. The peer then closes any older connections
-     * from us (handshake.c). */
+    /* If we dialed without knowing the peer's id, repeat our HELLO with that id
+     * filled in. Only then does the peer close any stale connections from us
+     * (handshake.c). */
     return peer->target.server_id == RAFT_NO_SERVER
                ? net_connection_send_hello(net, &peer->connection,
                                            peer->hello.server_id)
@@ -195,10 +192,10 @@ const char *net_peer_on_frame(struct net *net, struct net_peer *peer,
         }
         if (frame->type == FRAME_PONG && peer->state == NET_PEER_OPEN &&
             frame->route.from == peer->hello.server_id) {
-            /* The peer has answered our PING, so the connection works. Reset
-             * the delay between reconnection attempts. The end of the handshake
-             * would be too early for that, because a peer answers the handshake
-             * even if it rejects us. */
+            /* The peer has answered our PING, so reset the reconnection
+             * backoff. A completed handshake would not prove that the
+             * connection works, because a peer replies even when it rejects
+             * us. */
             peer->attempts = 0;
             peer->backoff_ms = 0;
             peer->ping_sent = false;

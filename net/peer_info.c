@@ -10,12 +10,9 @@
 
 #include "net/internal.h"
 
-/* Resends our HELLO, the frame that identifies this server, after our details
- * have changed.
- *
- * Connections with servers of another cluster are closed instead. So are those
- * that we rejected during the handshake, because the rejection may no longer
- * apply. */
+/* Tells connected servers that our cluster id, address or other details have
+ * changed, by resending our HELLO frame. Disconnects servers that belong to
+ * another cluster. */
 static void resend_hello(struct net *net)
 {
     for (size_t i = 0; i < net->peer_count; i++) {
@@ -46,9 +43,9 @@ static void resend_hello(struct net *net)
             (!connection->hello_received && !connection->refused)) {
             continue;
         }
-        /* Also close the connections of servers that we had rejected. They will
-         * reconnect, and may be accepted now that our cluster id or other
-         * details have changed. */
+        /* A server whose handshake we rejected may still be connected.
+         * Disconnect it so that it tries again, because we may accept it
+         * now. */
         if (connection->refused ||
             net_foreign_cluster(net, &connection->hello) ||
             net_connection_send_hello(net, connection,
@@ -129,9 +126,8 @@ bool net_is_connected_both_ways(const struct net *net, raft_server_id server_id)
            inbound_from(net, server_id) != NULL;
 }
 
-/* Returns a member's latest report on itself, or 0 if there is none. The top
- * bit (FRAME_DISK_FULL) says whether its disk is full. The remaining bits hold
- * its applied index. */
+/* Returns the applied index that a member last reported, or 0 if there is none.
+ * The top bit (FRAME_DISK_FULL) is set if the member's disk is full. */
 static uint64_t last_applied_report(const struct net *net,
                                     raft_server_id server_id)
 {
@@ -174,9 +170,9 @@ void net_invite(struct net *net, raft_server_id server_id)
     }
 }
 
-/* A server identifies itself with a HELLO frame on each connection, so we may
- * have two. Prefer the one from the connection that we opened. We chose that
- * address ourselves, whereas any process can connect to us and claim an id. */
+/* Prefers the HELLO frame received on the connection that we opened. Inbound
+ * connections are less trustworthy, because any process can connect to us and
+ * claim an id. */
 const struct net_hello *net_hello_of(const struct net *net,
                                      raft_server_id server_id)
 {
@@ -220,11 +216,7 @@ void net_add_hint(struct net *net, const char *address)
              address);
 }
 
-/* Connects to the other members of a new configuration.
- *
- * If this server has moved, the configuration still lists its old address.
- * Connect to that address too, because another member may have taken it
- * over. */
+/* Connects to the other members of a new configuration. */
 static void configure(void *self, const struct raft_config *config)
 {
     struct net *const net = self;
@@ -240,6 +232,9 @@ static void configure(void *self, const struct raft_config *config)
     net->has_moved = false;
     for (size_t i = 0; i < config->member_count; i++) {
         const struct raft_member *const member = &config->members[i];
+        /* The configuration may list an address that this server no longer
+         * uses. Dial that one too, because another member may be running there
+         * now. */
         const bool is_old_address =
             member->id == net->self.server_id &&
             strcmp(member->address, net->self.raft_address) != 0;

@@ -1,12 +1,7 @@
 /* SPDX-License-Identifier: MIT
  *
- * ping.c - detects dead peers by sending PING and waiting for PONG.
- *
- * On a slow link, a PING can be stuck behind earlier output for a long time.
- * While it is stuck, each TCP acknowledgment restarts the timeout.
- *
- * Once the PING is delivered, acknowledgments no longer help. The peer's kernel
- * sends them even if its process hangs. */
+ * ping.c - detects dead peers. We send each peer a PING, and disconnect if the
+ * peer then stays silent for too long. */
 #include "net/internal.h"
 #include "raft/base/numbers.h"
 
@@ -31,9 +26,8 @@ static void send_ping(struct net *net, struct net_peer *peer)
     }
     peer->ping_sent = true;
     /* Record where the PING ends in the output stream, so that we can tell when
-     * it has been delivered. The position can end up slightly too high. An
-     * unsent heartbeat ahead of the PING is dropped if a newer heartbeat is
-     * queued. */
+     * it has been delivered. This is an upper bound, because a queued heartbeat
+     * may still be dropped. */
     peer->ping_end = connection->sent_bytes + net_buffer_count(&connection->tx);
     peer->acked_bytes = acked_bytes(connection);
     peer->acked_ms = net->now_ms;
@@ -43,6 +37,11 @@ static void check_pong_timeout(struct net *net, struct net_peer *peer)
 {
     const uint64_t acked = acked_bytes(&peer->connection);
 
+    /* On a slow link, the PING may be stuck behind earlier data. Restart the
+     * timeout whenever TCP delivers more of that data.
+     *
+     * Stop doing so once the PING is delivered. The peer's kernel acknowledges
+     * data even if its process hangs. */
     if (acked > peer->acked_bytes && peer->acked_bytes < peer->ping_end) {
         peer->acked_ms = net->now_ms;
     }

@@ -14,9 +14,8 @@ enum {
     REQUEST_VOTE_RESULT_BYTES = 2 * 8 + 1,
     /* Size of an AppendEntries request without its entries. */
     APPEND_ENTRIES_BYTES = 7 * 8 + 4,
-    /* Size of an AppendEntries reply without promised_ticks. That optional
-     * field is not in the paper: the follower promises not to vote for that
-     * long, which gives the leader a read lease. */
+    /* Size of an AppendEntries reply without its optional last field,
+     * promised_ticks (see docs/protocol.md). */
     APPEND_ENTRIES_RESULT_BYTES = 7 * 8 + 1,
     PROMISE_BYTES = 4,
     TIMEOUT_NOW_BYTES = 8,
@@ -295,14 +294,8 @@ static void put_install_snapshot(uint8_t *body, const struct raft_message *m)
     }
 }
 
-/* Returns true if the chunk in an InstallSnapshot request is valid:
- *
- * - The chunk lies within the snapshot file.
- * - `done` is set exactly if the chunk ends the file.
- * - Only the last chunk may be empty.
- *
- * A leader may also send InstallSnapshot without a chunk, as a heartbeat. Such
- * a request must have no data, and must not set `done`. */
+/* Returns true if an InstallSnapshot request is consistent. Its chunk must lie
+ * within the snapshot file, and `done` must be set only for the final chunk. */
 static bool is_valid_chunk(const struct raft_install_snapshot *is)
 {
     if (is->offset > is->file_bytes ||
@@ -310,8 +303,11 @@ static bool is_valid_chunk(const struct raft_install_snapshot *is)
         return false;
     }
     if (is->is_heartbeat) {
+        /* A request that serves only as a heartbeat carries no data. */
         return is->byte_count == 0 && !is->done;
     }
+    /* The final chunk must set `done`, and is the only one that may be
+     * empty. */
     return is->done == (is->byte_count == is->file_bytes - is->offset) &&
            (is->byte_count > 0 || is->done);
 }

@@ -7,11 +7,8 @@
 #include "net/clock.h"
 #include "raft/base/numbers.h"
 
-/* The longest time that new requests wait for the batch in flight to complete.
- *
- * It is also the latency at which batching is turned off. We assume that
- * requests this slow are held up by the network rather than the disk. Batching
- * would then only add delay. */
+/* The longest time that new requests wait for the previous batch to
+ * complete. */
 #define LONG_ROUND_NS (20 * NS_PER_MS)
 
 void batcher_start(struct batcher *batcher, size_t count, uint64_t now_ns)
@@ -25,17 +22,17 @@ size_t batcher_target_size(struct batcher *batcher, bool decided,
                            size_t waiting, uint64_t now_ns)
 {
     /* A batch has just completed, and its clients will probably send more
-     * requests. Waiting briefly for those makes the next batch larger.
-     *
-     * Assume one client for each request that just completed or is queued. Wait
-     * until three quarters of the clients have a request queued. Give up after
-     * a quarter of the last request's latency, or after 1 ms if that is
-     * longer. */
+     * requests. Waiting briefly for those makes the next batch larger. */
     if (decided && batcher->count > 0) {
+        /* Assume one client per completed or queued request, and wait for three
+         * quarters of those clients. */
         batcher->wanted = ((batcher->count + waiting) * 3 + 3) / 4;
         batcher->count = 0;
         batcher->until_ns = now_ns + raft_max(NS_PER_MS, batcher->round_ns / 4);
     }
+    /* Stop waiting at the deadline. Also skip batching when requests are very
+     * slow. The network is then the likely cause, and batching mainly saves
+     * disk time. */
     if (now_ns >= batcher->until_ns || batcher->round_ns >= LONG_ROUND_NS) {
         batcher->wanted = 1;
         return 1;

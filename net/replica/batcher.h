@@ -21,8 +21,8 @@ struct batcher {
     /* The number of queued requests that the next batch waits for. With 0 or 1,
      * the batch starts as soon as there is a request. */
     size_t wanted;
-    /* The deadline, as a clock reading, for starting the next batch. After it,
-     * the batch starts however few requests are queued. */
+    /* The deadline for starting the next batch. After this time, a single
+     * queued request is enough. */
     uint64_t until_ns;
     /* Latency of the most recently completed write or read. */
     uint64_t round_ns;
@@ -34,8 +34,8 @@ void batcher_start(struct batcher *batcher, size_t count, uint64_t now_ns);
 /* Returns how many requests must be queued before the next batch may start.
  * Returns SIZE_MAX if the previous batch must complete first.
  *
- * `decided` must be true if all earlier requests have completed. `waiting` is
- * the number of requests that are queued now. */
+ * `decided` says whether the previous batch has completed. `waiting` is the
+ * number of requests queued now. */
 size_t batcher_target_size(struct batcher *batcher, bool decided,
                            size_t waiting, uint64_t now_ns);
 

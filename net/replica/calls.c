@@ -18,12 +18,11 @@
  * effect. A caller that gave up first could only report "unknown". */
 #define GRACE_NS (200 * NS_PER_MS)
 
-/* Once the unfinished writes add up to this many bytes, new requests wait. This
- * keeps a follower's forwarded writes from crowding out Raft messages on its
- * connection to the leader.
+/* Limits the total size of the writes in progress. Without a limit, writes
+ * forwarded to the leader could fill the send queue and crowd out Raft
+ * messages.
  *
- * The last write may overshoot the limit. The connection's send queue must
- * therefore hold this many bytes plus one write of the maximum size. */
+ * The send queue must hold this many bytes plus one maximum-size write. */
 enum { WINDOW_BYTES = 4 << 20 };
 
 /* One request that the application made through the library. Both the event
@@ -201,11 +200,8 @@ static void on_result(void *self, const struct request_result *result)
     (void)pthread_mutex_unlock(&calls->lock);
 }
 
-/* Records that the caller has taken a request's result. On success, copies the
- * state machine's reply to `answer`.
- *
- * Normally frees the request too. After a timeout, however, the event loop may
- * still be using it, and on_result() frees it later. */
+/* Marks a request's result as delivered to the caller. If the request
+ * succeeded, copies the state machine's reply to `answer`. May free `call`. */
 static void collect(struct call *call, char *answer)
 {
     if (call->result == REPLICA_DONE && answer != NULL) {
@@ -215,6 +211,8 @@ static void collect(struct call *call, char *answer)
         memcpy(answer, reply, byte_count);
     }
     call->is_collected = true;
+    /* If the caller timed out, the event loop may still be using the request.
+     * on_result() then frees it later. */
     if (!call->is_in_server) {
         free_call(call);
     }
@@ -222,14 +220,12 @@ static void collect(struct call *call, char *answer)
 
 /* ---- Beginning a call ---------------------------------------------------- */
 
-/* Passes the requests in calls->backlog to the event loop, oldest first. The
- * caller must hold calls->lock.
- *
- * Stops when the unfinished requests are too many or too large in total. A
- * follower forwards these requests to the leader, and can track only
- * FORWARDED_MAX at a time. */
+/* Passes waiting requests to the event loop, oldest first, for as long as it
+ * has room. The caller must hold calls->lock. */
 static void submit_backlog(struct calls *calls)
 {
+    /* A follower must forward these requests to the leader, and can track only
+     * FORWARDED_MAX of them at a time. */
     while (calls->backlog.first != NULL && calls->in_server < FORWARDED_MAX &&
            calls->bytes_in_server < WINDOW_BYTES) {
         struct call *call = calls->backlog.first;
@@ -345,10 +341,8 @@ enum replica_result calls_run(struct calls *calls,
 
 /* ---- Events -------------------------------------------------------------- */
 
-/* Writes to the notification pipe if there is an event to collect, and empties
- * the pipe otherwise. The application polls this pipe through
- * replica_event_fd(). An event is a request's result, a new leader, or a change
- * to the state machine. The caller must hold calls->lock. */
+/* Keeps the pipe behind replica_event_fd() readable only while the application
+ * has results or notifications to collect. The caller must hold calls->lock. */
 static void update_pipe(struct calls *calls)
 {
     const bool has_event = calls->ended.first != NULL || calls->state_changed ||

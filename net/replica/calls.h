@@ -49,7 +49,9 @@ struct calls {
      * collected yet. */
     size_t uncollected;
     bool is_stopped;
-    bool is_signaled; /* true while the pipe contains a byte */
+    /* True while calls->pipe holds a byte, which tells the program that it has
+     * something to collect. */
+    bool is_signaled;
 
     /* state_changed is true if entries were applied and the application has not
      * been told yet. leader_changed is the same for a change of leader. */

@@ -17,10 +17,9 @@
 /* How often to measure free space while this server is not writing to disk.
  * During writes, the storage layer measures it anyway. */
 #define IDLE_NS (1000 * NS_PER_MS)
-/* A leader with a full disk normally keeps accepting writes, as long as a
- * majority has space. When its disk first fills, however, it rejects writes for
- * this long. The followers store the same data, so they may be about to report
- * full disks too. */
+/* When the leader's disk fills up, it rejects writes for this long while it
+ * waits for the followers to report on their disks. They store the same data,
+ * so theirs may be full too. */
 #define PEER_REPORT_NS (1000 * NS_PER_MS)
 
 /* ---- This server's disk -------------------------------------------------- */
@@ -118,13 +117,8 @@ const char *disk_space_stall_reason(const struct server *server)
 
 /* ---- Deciding whether enough members have disk space for writes ---------- */
 
-/* Returns true if full disks should stop new writes. Lists the members with
- * full disks in `names`. There are two cases:
- *
- * - Some disk is full, and no majority is both reachable and able to store
- *   writes.
- * - Our own disk filled less than PEER_REPORT_NS ago. The followers store the
- *   same data, so they may be about to report full disks too. */
+/* Returns true if the leader should reject writes because disks are full. Lists
+ * the members with full disks in `names`. */
 static bool quorum_lacks_space(const struct server *server, char *names,
                                size_t bytes)
 {
@@ -152,6 +146,9 @@ static bool quorum_lacks_space(const struct server *server, char *names,
     const struct raft_votes old = raft_count_votes(config, false, has_space);
     const struct raft_votes new = raft_count_votes(config, true, has_space);
 
+    /* Writes need a majority that is reachable and has disk space. If our own
+     * disk has only just filled, also wait for the followers to report on
+     * theirs. */
     return used > 0 && (old.yes < old.majority ||
                         (config->is_joint && new.yes < new.majority) ||
                         server->ticked_until_ns <
@@ -172,9 +169,8 @@ static void check_disks(struct server *server)
         quorum_lacks_space(server, names, sizeof names);
     status->disk_full_reason[0] = '\0';
     if (disk_space->rejects_writes) {
-        /* Build the error message for rejected writes. The advice to delete
-         * data needs the state machine's adds_data() callback. Without it, the
-         * server cannot recognize deletions, and rejects them too. */
+        /* Suggest deleting data only if the state machine can tell deletions
+         * from other writes (adds_data). Otherwise we reject deletions too. */
         snprintf(status->disk_full_reason, sizeof status->disk_full_reason,
                  "no room on the disk of %s: %sfree disk space there", names,
                  server->machine.adds_data != NULL ? "delete data, or " : "");
@@ -220,9 +216,8 @@ bool disk_space_reject_write(struct server *server, struct request *request)
     struct disk_space *disk_space = &server->disk_space;
 
     disk_space->admitted_bytes += params->command_bytes;
-    /* Recheck the free space after every megabyte of writes. The periodic check
-     * alone could come too late, because one event loop iteration can accept
-     * enough writes to fill the disk. */
+    /* A burst of writes could fill the disk between two timed checks of free
+     * space. So also check after every MIN_GAIN_BYTES (1 MiB) of writes. */
     if (disk_space->admitted_bytes > MIN_GAIN_BYTES) {
         check_disks(server);
     }
@@ -243,8 +238,9 @@ bool disk_space_wants_snapshot(const struct server *server, uint64_t grown)
     const uint64_t old_bytes = server->snapshots.file_bytes;
 
     if (server->disk_space.is_over_quota) {
-        /* With the quota exceeded, we cannot tell whether a snapshot would fit.
-         * Try anyway, because a snapshot lets us delete old log files. */
+        /* The file system does not report how much of a disk quota is left, so
+         * a snapshot may not fit. Try anyway, because it would let us delete
+         * old log files. */
         return true;
     }
     if (server->disk_space.state == DISK_SPACE_OK) {

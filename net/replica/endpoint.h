@@ -3,8 +3,7 @@
  * endpoint.h - parses, resolves and compares the "host:port" addresses in a
  * server's settings.
  *
- * These functions keep no state, and any thread may call them.
- */
+ * These functions keep no state, and any thread may call them. */
 #ifndef NET_REPLICA_ENDPOINT_H
 #define NET_REPLICA_ENDPOINT_H
 

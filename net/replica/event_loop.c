@@ -17,8 +17,8 @@ enum {
      * Raft has no timers then, but the loop must still wake up to run the
      * program's callbacks (hooks.h). */
     UNINITIALIZED_WAIT_MS = 200,
-    /* If this process was paused, Raft's timers catch up with the lost time in
-     * one jump. The jump is limited to this many election timeouts. */
+    /* After this process was paused, Raft's clock advances by at most this many
+     * election timeouts. That is enough to expire every timer. */
     MAX_PAUSE_TIMEOUTS = 10
 };
 
@@ -55,16 +55,7 @@ static void receive(struct server *server, const struct raft_message *message)
     server_check_step(server, raft_node_receive(server->node, message));
 }
 
-/* Passes a message to Raft. For most messages, first tells Raft how much time
- * has passed.
- *
- * The order matters after this process was paused. Suppose that a follower
- * first handled a heartbeat, and restarted its election timer. Reporting the
- * pause afterward would expire the new timer at once.
- *
- * Replies to AppendEntries and InstallSnapshot need the opposite order. A
- * leader that first learned of the pause would think its followers had gone
- * silent, and step down. */
+/* Passes a message from another server to Raft. */
 void server_on_message(struct server *server,
                        const struct raft_message *message)
 {
@@ -75,6 +66,9 @@ void server_on_message(struct server *server,
     }
     switch (message->type) {
     case RAFT_APPEND_ENTRIES:
+        /* Update the clock first, in case this process was paused. Otherwise
+         * the lost time would expire the election timer that this message
+         * restarts. */
         advance_clock(server);
         receive(server, message);
         if (server->last_reported.ready_index == 0) {
@@ -82,6 +76,9 @@ void server_on_message(struct server *server,
         }
         break;
     case RAFT_APPEND_ENTRIES_RESULT:
+        /* Do not update the clock before a follower's reply. After a pause, the
+         * leader would think that its followers had gone silent, and step
+         * down. */
         receive(server, message);
         break;
     case RAFT_REQUEST_VOTE:
@@ -98,6 +95,7 @@ void server_on_message(struct server *server,
         }
         break;
     case RAFT_INSTALL_SNAPSHOT_RESULT:
+        /* As with an AppendEntries reply, do not update the clock first. */
         receive(server, message);
         snapshots_on_reply(server, message);
         break;
@@ -161,10 +159,9 @@ static void dispatch_requests(struct server *server, struct request *request)
     }
 }
 
-/* Rejects each request in the list with REQUEST_NOT_LEADER, because this server
- * cannot serve clients. Either it has no cluster, or its cluster is an
- * accidental duplicate of another. A request to shut down is still carried
- * out. */
+/* Rejects each request in the list with REQUEST_NOT_LEADER. Used while this
+ * server cannot serve clients, for example before it joins a cluster. A request
+ * to shut down is still carried out. */
 static void reject_requests(struct server *server, struct request *request)
 {
     while (request != NULL) {
@@ -179,17 +176,14 @@ static void reject_requests(struct server *server, struct request *request)
     }
 }
 
-/* Returns true if this server may take new requests from its queue.
- *
- * Restoring one backup twice creates two copies of a cluster, and only one may
- * serve clients (membership/clones.h says which). A newly created or restored
- * server therefore leaves requests queued while it looks for another copy.
- *
- * Side effect: if the other copy wins, rejects all queued requests. */
+/* Returns true if this server may take new requests from its queue. If the
+ * server must stop serving clients, also rejects all queued requests. */
 static bool accepts_requests(struct server *server)
 {
     char reason[1];
 
+    /* A newly created or restored cluster first checks whether it should join
+     * another cluster instead. Leave requests queued until it knows. */
     if (self_bootstrap_in_grace_period(server) ||
         clones_in_grace_period(server)) {
         return false;
@@ -202,13 +196,7 @@ static bool accepts_requests(struct server *server)
 }
 
 /* Passes this iteration's client requests, finished disk writes and elapsed
- * time to Raft.
- *
- * The order matters for reads under the leader's lease: dequeue the read,
- * update Raft's clock, and then check the lease. Suppose that the clock were
- * updated first, and the process then paused until the lease expired. A read
- * that arrived after the pause would be checked against the old time, and
- * wrongly served. */
+ * time to Raft. */
 static void step_node(struct server *server)
 {
     const bool accepts = accepts_requests(server);
@@ -218,6 +206,9 @@ static void step_node(struct server *server)
                           request_queue_take_others(server->request_queue));
     }
     report_persisted(server);
+    /* Update the clock after dequeuing reads, and before serving them.
+     * Otherwise, after a pause, a leader could miss that its lease has expired,
+     * and return stale data (docs/consistency.md). */
     advance_clock(server);
     writes_poll(server, accepts);
     reads_start(server, accepts);
@@ -233,6 +224,7 @@ static void step_node(struct server *server)
     reads_broadcast_commit(server);
 }
 
+/* Returns how many milliseconds the event loop may sleep. */
 static uint32_t wait_ms(const struct server *server)
 {
     uint64_t elapsed;
@@ -245,8 +237,8 @@ static uint32_t wait_ms(const struct server *server)
     }
     if ((server->batcher.count > 0 && server->pending.count == 0) ||
         (server->reads.batcher.count > 0 && server->reads.rounds == 0)) {
-        /* The previous batch of writes or reads is complete. Sleep for 0 ms, so
-         * that the next batch can start at once. */
+        /* The requests in flight have all completed. Do not sleep, so that the
+         * next batch can start at once. */
         return 0;
     }
     if (server->writes != NULL || server->reads.idle_since_ns != 0 ||

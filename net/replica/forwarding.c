@@ -20,18 +20,12 @@ enum {
     /* Size of the fixed part of the leader's reply: the header, the request's
      * outcome (1 byte) and the leader's last applied index (8 bytes). */
     ANSWER_BYTES = HEADER_BYTES + 9,
-    /* Size of the longer header of a NOTE_WITH_POLICY message. A follower sends
-     * that kind after checking the client's credentials itself. The header adds
-     * two fields:
-     *
-     * - a hash of the settings used for the check (8 bytes), which the leader
-     *   compares with its own
-     * - the request type (1 byte) */
+    /* Size of a NOTE_WITH_POLICY message's header. It adds two fields to the
+     * common header: a hash of the follower's access settings (8 bytes) and the
+     * request type (1 byte). */
     POLICY_HEADER_BYTES = HEADER_BYTES + 9,
     /* Size of an encoded struct apply_result: the state machine's result code
-     * (4 bytes) and a log index (8 bytes). The leader's reply to a
-     * NOTE_WITH_POLICY message ends with these fields. Other replies end with
-     * the state machine's own reply instead. */
+     * (4 bytes) and a log index (8 bytes). */
     APPLY_RESULT_BYTES = 4 + 8
 };
 enum {
@@ -41,21 +35,19 @@ enum {
     /* How long to wait for the leader's reply before forwarding a read again. A
      * message may have been lost, and a read is safe to repeat. */
     READ_RETRY_MS = 500,
-    /* After the leader replies, a follower waits until it has applied as much
-     * of the log as the leader. That way the caller sees up-to-date state. This
-     * is the limit on that wait, and spans several heartbeat intervals. It
-     * applies only to requests that are never resent (see poll_attempt()). */
+    /* After the leader replies, how long poll_attempt() waits for this follower
+     * to apply as much of the log as the leader. Allows for several heartbeat
+     * intervals. */
     APPLY_MS = 300,
-    /* After a leader change, how long a follower still waits for the old
-     * leader's reply to a forwarded write. The wait is worthwhile, because a
-     * deposed leader soon learns whether the write was committed. It applies
-     * only to requests that are never resent (see poll_attempt()). */
+    /* After a leader change, how long poll_attempt() still waits for the old
+     * leader to answer a forwarded write. A deposed leader soon learns whether
+     * the write was committed. */
     DEPOSED_MS = 2000
 };
 
-/* Means "rejected for lack of disk space" in the leader's reply to a forwarded
- * write. It takes the place of the leader's applied index. Older followers are
- * unaffected, because they ignore that index when a request fails. */
+/* When the leader rejects a forwarded write because disks are full, it puts
+ * this value in the reply's applied index field. Older releases ignore that
+ * field in a rejection. */
 #define INDEX_DISK_FULL UINT64_MAX
 
 /* ---- Functions that run on the follower that forwards a request ---------- */
@@ -145,9 +137,8 @@ static void send_to_leader(struct server *server, struct forwarded_request *f,
     free(message);
 }
 
-/* Completes a forwarded request with the given outcome, and passes on the
- * result that the leader reported. Use this only for requests that are never
- * resent (see poll_attempt()). */
+/* Completes a single-attempt request (see forwarding.h). The request's caller
+ * receives `outcome`, and any result that the leader sent. */
 static void end_attempt(struct server *server, struct forwarded_request *f,
                         enum request_outcome outcome)
 {
@@ -175,13 +166,12 @@ static bool expects_reply(const struct server *server,
            !raft_node_config(server->node)->is_joint;
 }
 
-/* Sends a request to the leader if it is still unsent, and completes it once it
- * has succeeded or failed. The request is never resent, because its caller
- * prefers to handle retries itself.
+/* Makes a single attempt to forward a request to the leader. Called in each
+ * event loop iteration until the request completes.
  *
  * A failure has one of two outcomes:
  *
- * - REQUEST_UNKNOWN: a write was sent, but its result never arrived.
+ * - REQUEST_UNKNOWN: a write was sent, and may have taken effect.
  * - REQUEST_NOT_LEADER: the request had no effect, and is safe to retry. */
 static void poll_attempt(struct server *server, struct forwarded_request *f,
                          const struct raft_status *status, uint64_t now_ns)
@@ -201,9 +191,8 @@ static void poll_attempt(struct server *server, struct forwarded_request *f,
         if (status->last_applied >= f->read_index) {
             end_attempt(server, f, REQUEST_DONE);
         } else if (now_ns >= f->retry_ns) {
-            /* The leader has answered our forwarded request, but we have not
-             * caught up with its applied index within APPLY_MS. A read must
-             * fail, because our state may be stale. A write still succeeds,
+            /* We have not caught up with the leader in time. Fail a read,
+             * because it would see stale local state. A write still succeeds,
              * because the leader has committed it. */
             end_attempt(server, f,
                         is_read(f) ? REQUEST_NOT_LEADER : REQUEST_DONE);
@@ -387,9 +376,9 @@ static void reply(void *self, const struct request_result *result)
     raft_node_status(asked->server->node, &status);
     message[0] = NOTE_ANSWER;
     put_u64(message + 1, asked->id);
-    /* The follower understands only the outcomes from REQUEST_DONE to
-     * REQUEST_STOPPING. Every other outcome means that the request had no
-     * effect, so report it as REQUEST_BUSY. */
+    /* The protocol cannot carry the outcomes listed after REQUEST_STOPPING in
+     * the enum. Send REQUEST_BUSY instead: like them, it means that the request
+     * had no effect. */
     message[HEADER_BYTES] =
         (uint8_t)(result->outcome <= REQUEST_STOPPING ? result->outcome
                                                       : REQUEST_BUSY);

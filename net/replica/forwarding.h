@@ -3,17 +3,8 @@
  * forwarding.h - forwards writes and reads from a follower to the leader, over
  * the existing Raft connection. All functions run on the event loop thread.
  *
- * The leader replies with its last applied index. The follower completes the
- * request once it has applied that index too, so the caller then sees
- * up-to-date local state.
- *
- * There are two kinds of request:
- *
- * - An ordinary request is sent in order of arrival. If the leader changes, it
- *   is resent, unless it is a write that may have taken effect.
- * - A "single-attempt" request is sent at once or fails, and is never resent.
- *   It suits callers that retry by themselves, such as raftd's HTTP handlers.
- *   They mark it by setting request_params.policy to a nonzero value. */
+ * The leader replies with its last applied index. The follower waits until it
+ * has applied that index too, so that the caller sees up-to-date state. */
 #ifndef NET_REPLICA_FORWARDING_H
 #define NET_REPLICA_FORWARDING_H
 
@@ -30,17 +21,15 @@ struct forwarded_request {
     /* The server that the request was sent to; RAFT_NO_SERVER while it waits to
      * be sent. */
     raft_server_id to;
-    /* When the current wait ends. An ordinary request may then be sent or
-     * resent. A request whose caller handles retries itself is never resent, so
-     * it stops waiting and completes instead. */
+    /* The time at which to send the request again. A request that allows no
+     * retries stops waiting for the leader at this time instead. */
     uint64_t retry_ns;
     /* The log index that this follower must apply before it completes the
      * forwarded read or write. The leader supplies its own last applied index
      * for this. It is 0 until the leader has replied. */
     raft_index read_index;
-    /* The result of applying the write on the leader. Set only if
-     * request_params.policy is nonzero. Other requests receive the state
-     * machine's reply through request_set_reply(). */
+    /* The result of applying the write on the leader. Used only for
+     * single-attempt requests (see forward_submit()). */
     struct apply_result applied;
     struct forwarded_request *older, *newer;
 };
@@ -63,20 +52,25 @@ struct forwarded {
 struct server;
 
 /* Takes ownership of a request, in order to forward it to the leader. Returns
- * false if the request cannot be forwarded; the caller must then complete
- * it. */
+ * false if the request cannot be forwarded; the caller must then complete it.
+ *
+ * Requests are sent in order, and resent after a leader change. A write that
+ * may have taken effect is never resent.
+ *
+ * A caller that does its own retries sets request_params.policy to a nonzero
+ * value. Its request then gets a single attempt: it is sent at once, or
+ * fails. */
 bool forward_submit(struct server *server, struct request *request);
 /* Sends, retries, completes or times out the forwarded requests. Called once
  * per event loop iteration. */
 void forward_poll(struct server *server);
-/* Completes all forwarded requests at shutdown:
+/* Completes all forwarded requests at shutdown. The outcome of a write is:
  *
- * - A write that the leader has confirmed gets REQUEST_DONE.
- * - Any other request that was sent gets REQUEST_UNKNOWN.
- * - An unsent request gets REQUEST_STOPPING.
+ * - REQUEST_DONE if the leader has confirmed it.
+ * - REQUEST_UNKNOWN if it was sent but not confirmed.
+ * - REQUEST_STOPPING if it was never sent.
  *
- * As an exception, a read with a nonzero request_params.policy always gets
- * REQUEST_STOPPING. */
+ * A read fails with REQUEST_UNKNOWN or REQUEST_STOPPING. */
 void forward_stop(struct server *server);
 /* Handles a forwarded request, or a reply to one, from another member. `bytes`
  * is borrowed for the duration of the call. */

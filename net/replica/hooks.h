@@ -18,14 +18,15 @@ struct server_hooks {
 
     /* ---- Hooks called in each loop iteration, in this order -------------- */
 
-    /* Runs before any request is dequeued. */
+    /* Runs in each event loop iteration, before the server takes client
+     * requests from its queue. */
     void (*before_iteration)(void *self);
     /* Runs before the event loop proposes this iteration's writes, and so
      * before any call to the admit_write hook. */
     void (*before_writes)(void *self, uint64_t now_ns);
-    /* Runs after this iteration's client writes have been proposed. The program
-     * may propose entries that no client asked for. For example, raftd ends
-     * expired sessions here. */
+    /* Runs after the event loop has proposed client writes. The hook may
+     * propose log entries of its own. For example, raftd ends expired sessions
+     * here. */
     void (*propose_entries)(void *self, uint64_t now_ns);
     /* Runs after server.status has been refreshed. */
     void (*on_status)(void *self);
@@ -35,20 +36,16 @@ struct server_hooks {
 
     /* ---- Writes and reads ------------------------------------------------ */
 
-    /* Returns true if a client's write may be proposed now. A hook that returns
-     * false must first do one of two things:
-     *
-     * - Answer the request itself, for example with an error.
-     * - Postpone it, by adding it to server.deferred. The next event loop
-     *   iteration retries that list first. */
+    /* Returns true if a client's write may be proposed now. Before returning
+     * false, this callback must either answer the request or add it to
+     * server.deferred. Deferred writes are retried first in the next event loop
+     * iteration. */
     bool (*admit_write)(void *self, struct request *request, uint64_t now_ns);
-    /* Returns a hash of the settings that decide which client requests are
-     * allowed, such as tokens and size limits. Without this hook, the hash is
-     * 0.
+    /* Returns a hash of this server's access settings, such as tokens and size
+     * limits. The default is 0.
      *
-     * A follower checks a request itself, and forwards it with this hash. The
-     * leader rejects the request if its own hash differs, because the follower
-     * may have allowed something that the leader forbids. */
+     * The leader rejects requests forwarded by a follower with a different
+     * hash. That follower may allow something that the leader forbids. */
     uint64_t (*policy)(void *self);
     /* Renews a client session, once this server has confirmed that it is the
      * leader. The return value becomes request_result.result. */

@@ -17,10 +17,9 @@
 #include "raft/storage/crc32c.h"
 
 enum {
-    /* The format version, which is the first byte of every command and
-     * snapshot. The raftd server starts its own commands and snapshots with
-     * lower numbers. Its data is therefore never mistaken for data written
-     * through this file. */
+    /* The format version, stored in the first byte of every command and
+     * snapshot. raftd's key-value store uses lower numbers, so the two formats
+     * cannot be confused. */
     VERSION = 0x81,
     /* Offset of the application's payload in a command. The version byte and a
      * timestamp come before it. */
@@ -105,8 +104,8 @@ void machine_adapter_read_end(struct machine_adapter *state)
 /* Waits for all reading threads to finish, and locks the state machine for
  * writing. Returns true on success.
  *
- * If `must_wait` is false, gives up after WAIT_MS and returns false. Ordinary
- * writes use this limit, so that a slow reader cannot delay heartbeats. */
+ * If `must_wait` is false, gives up after WAIT_MS, because the event loop
+ * cannot send heartbeats while it waits here. */
 static bool try_lock(struct machine_adapter *state, bool must_wait)
 {
     const uint64_t until_ns = net_clock_ns() + WAIT_MS * NS_PER_MS;

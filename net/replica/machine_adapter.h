@@ -64,11 +64,9 @@ struct server_machine machine_adapter_interface(struct machine_adapter *state);
 const void *machine_adapter_read(struct machine_adapter *state);
 /* Releases the read lock that machine_adapter_read() took. */
 void machine_adapter_read_end(struct machine_adapter *state);
-/* Unblocks the threads that are waiting to read the state machine. Call this
- * once the event loop has stopped.
- *
- * New readers wait while a write is pending, so that they cannot starve it. A
- * stopped event loop never applies that write, so they would wait forever. */
+/* Wakes the threads that are waiting to read the state machine. Call this once
+ * the event loop has stopped. Otherwise they could wait forever for a write
+ * that will never be applied. */
 void machine_adapter_stop(struct machine_adapter *state);
 
 #endif

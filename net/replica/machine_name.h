@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MIT
  *
- * machine_name.h - stops a program from using another program's data. Each
- * program can name its state machine, and the name is stored with the data.
+ * machine_name.h - stops a program from using another program's data. A program
+ * can name its state machine, and the name is stored with the data.
  *
- * The name is optional: NULL and "" mean no name, and match every name. Servers
- * with and without a name can thus run together during an upgrade. net/peer.c
- * applies the same rule when servers connect. */
+ * The name is optional (NULL or ""). Names are compared only if both the
+ * program and the data have one. net/peer.c uses the same rule between
+ * servers. */
 #ifndef NET_REPLICA_MACHINE_NAME_H
 #define NET_REPLICA_MACHINE_NAME_H
 
@@ -15,9 +15,9 @@
  * NULL if it is valid. */
 const char *machine_name_problem(const char *name);
 
-/* Checks that the data directory at `path` belongs to this program, whose state
- * machine is called `name`. Returns false, and fills in *error, if the data is
- * labeled with a different name. A missing name matches every name. */
+/* Checks that the data directory at `path` belongs to the state machine called
+ * `name`. Returns false and fills in *error on a mismatch. Succeeds if either
+ * the state machine or the directory is unnamed. */
 bool machine_name_fits_directory(const char *name, const struct storage *s,
                                  const char *path, struct storage_error *error);
 
@@ -31,10 +31,11 @@ int machine_name_record(const char *name, struct storage *s,
  * of the name. Returns 0 if there is no name. */
 uint32_t machine_name_tag(const char *name);
 
-/* Checks that the backup at `path` belongs to this program, whose state machine
- * is called `name`. `tag` comes from the backup, and is the checksum of the
- * name used by the program that wrote it. Returns false, and fills in *error,
- * if both programs have a name and the names differ. */
+/* Checks that the backup at `path` belongs to the state machine called `name`.
+ * `tag` is the name checksum stored in the backup.
+ *
+ * Returns false and fills in *error on a mismatch. Succeeds if either the state
+ * machine or the backup is unnamed. */
 bool machine_name_fits_backup(const char *name, uint32_t tag, const char *path,
                               struct storage_error *error);
 

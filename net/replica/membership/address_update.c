@@ -22,17 +22,16 @@
 enum { CHECK_INTERVAL_MS = 1000, REQUIRED_CHECKS = 3 };
 
 /* Returns true if this server is no longer at the address that the
- * configuration lists for it.
- *
- * A host name and an IP address can look different and still mean the same
- * server. So this function also checks whether connecting to the listed address
- * led back to this server. */
+ * configuration lists for it. */
 static bool have_we_moved(const struct server *server,
                           const struct raft_member *self)
 {
     struct net_peer_stats peer;
 
     for (size_t i = 0; net_peer_at(server->net, i, &peer); i++) {
+        /* Comparing address strings is not enough, because a host name and an
+         * IP address can mean the same server. We have not moved if dialing the
+         * listed address reached this server. */
         if (strcmp(peer.address, self->address) == 0 &&
             peer.responder_id != self->id) {
             return !endpoint_equal(self->address, server->raft_advertise);
@@ -89,16 +88,15 @@ static bool is_duplicate_address(const struct raft_change *wanted,
     return false;
 }
 
-/* Keeps two members from ending up with the same address. `wanted` holds the
- * members' new addresses. A member whose new address is a duplicate gets its
- * old address back. That can create another duplicate, so the check repeats.
- *
- * Returns true if some member still has a new address afterwards. */
+/* Undoes any address change in `wanted` that would give two members the same
+ * address. Returns true if at least one address change remains. */
 static bool resolve_conflicts(const struct raft_config *config,
                               struct raft_change *wanted)
 {
     size_t moved, reverted;
 
+    /* Restoring a member's old address can create another duplicate, so repeat
+     * until nothing changes. */
     do {
         moved = reverted = 0;
         for (size_t i = 0; i < wanted->member_count; i++) {

@@ -100,17 +100,17 @@ static bool may_queue(const struct request *request)
     return request_params_of(request)->change != REQUEST_MEMBERS_SET;
 }
 
-/* Returns true if a majority of C_new is reachable, or if the operator forced
- * the change. Fails the operator's request if that majority is still missing at
- * quorum_deadline_ns.
- *
- * Without that majority, joint consensus would block all writes (section 6).
- * The leader could not even commit an entry to cancel the change. */
+/* Returns true if the membership change may proceed, and false if it must wait
+ * or has failed. Fails the change if it is still waiting at
+ * quorum_deadline_ns. */
 static bool check_new_quorum(struct server *server)
 {
     struct changes *c = &server->changes;
     char reason[sizeof((struct request_result *)0)->reason];
 
+    /* Unless the operator forces the change, a majority of C_new must be
+     * reachable. Otherwise joint consensus would block all commits, even one to
+     * cancel the change (section 6). */
     if (request_params_of(c->request)->force ||
         target_config_has_quorum(server, reason, sizeof reason)) {
         return true;
@@ -168,7 +168,7 @@ static void submit_to_node(struct server *server)
     }
 }
 
-/* ---- Starting queued membership changes, and running their steps --------- */
+/* ---- Functions that start and advance membership changes ----------------- */
 
 static void start_change(struct server *server,
                          const struct queued_change *queued)
@@ -254,12 +254,11 @@ void changes_poll(struct server *server)
     }
 }
 
-/* Passes the addresses in an "add members" request to the network layer, which
- * tries them when a member is unreachable.
+/* Passes the addresses in an "add members" request to the network layer, as
+ * fallbacks for unreachable members.
  *
- * Suppose that all members restart at new addresses. The configuration lists
- * only the old ones, so they cannot elect a leader. But a server started with
- * --join asks to be added, and its request reveals its new address. */
+ * A member restarted with --join sends this request too. That lets the members
+ * find each other even if all their addresses have changed. */
 static void add_address_hints(struct server *server,
                               const struct request *request)
 {

@@ -24,8 +24,8 @@ struct queued_change {
 /* State for detecting members whose address differs from the one in the
  * configuration. */
 struct address_update {
-    /* When the leader next checks whether any member has moved to a new
-     * address. */
+    /* The time of the leader's next check for members whose address has
+     * changed. */
     uint64_t next_check_ns;
     /* The number of consecutive checks that found a member at a different
      * address than the configuration lists. */
@@ -53,9 +53,9 @@ struct changes {
      * configuration; 0 if any id will do. The change fails if the server
      * reports a different id. */
     raft_server_id expected_ids[RAFT_MAX_VOTERS];
-    /* One flag per member of the new configuration. True means that the leader
-     * must still check whether the member's id has changed. A server gets a new
-     * id when its data directory is wiped. */
+    /* One flag per member of the new configuration. True while the leader still
+     * has to check whether a different server now runs at that member's
+     * address. */
     bool maybe_replaced[RAFT_MAX_VOTERS];
     /* A new server may already be running as a single-server cluster. True once
      * the leader has asked all such servers to join our cluster instead. */
@@ -106,27 +106,25 @@ bool address_update_build(const struct server *server,
 /* ---- target_config.c ----------------------------------------------------- */
 
 /* Computes the member list that a membership request asks for, and stores it in
- * server->changes. A server being added has id 0 in the list until it reports
- * its id. The list may equal the current configuration. If the request is
- * impossible, returns false and explains why in `reason`. */
+ * server->changes.wanted. If the request is impossible, returns false and
+ * explains why in `reason`. A request that changes nothing is valid. */
 bool target_config_build(struct server *server,
                          const struct request_params *params, char *reason,
                          size_t bytes);
 
-/* Returns true if a non-member now answers at `member`'s address. Usually it is
- * the same machine with a wiped data directory, because wiping gives a server a
- * new id. */
+/* Returns true if the server that now answers at `member`'s address has an id
+ * that is not in the configuration. This happens when a member's data directory
+ * is wiped, because the server then gets a new id. */
 bool target_config_is_replaced(const struct server *server,
                                const struct raft_member *member);
-/* Returns true if a majority of the new configuration is connected to this
- * leader. Otherwise writes the unreachable members to `reason`. New servers
- * count as connected, because the leader has just contacted them to learn their
- * ids. */
+/* Returns true if this leader can reach a majority of the new configuration. If
+ * not, `reason` receives an error message that names the unreachable members.
+ * Servers being added are assumed to be reachable. */
 bool target_config_has_quorum(const struct server *server, char *reason,
                               size_t bytes);
-/* Treats member `i` of the new configuration as a new server at the same
- * address. Used after the member's data directory was wiped. The directory held
- * the server's id, so the server now has a different one. */
+/* A server gets a new id when its data directory is wiped. This function
+ * handles that case for member `i` of the new configuration: it forgets the old
+ * id, but keeps the address. */
 void target_config_replace(struct server *server, size_t i);
 
 /* ---- new_members.c --------------------------------------------------------
@@ -154,14 +152,11 @@ bool new_members_is_listed(const struct raft_change *change, raft_server_id id,
  * arrived. */
 void new_members_discover(struct server *server, uint64_t since_ns);
 
-/* Checks whether the leader has learned the ids of all new servers. On failure,
- * writes an explanation to `reason`.
+/* Prepares the servers that a membership change adds. Waits for each to report
+ * its id, and then asks any that belong to another cluster to join ours.
  *
- * A new server may already be running as a cluster of its own. Once all ids are
- * known, this function asks it to join our cluster instead.
- *
- * Called once per event loop iteration, until the change is submitted to the
- * Raft core. */
+ * Never blocks; call it in each event loop iteration until the change is
+ * submitted to Raft. On failure, explains why in `reason`. */
 enum new_members_state new_members_poll(struct server *server, char *reason,
                                         size_t bytes);
 
@@ -180,12 +175,11 @@ void new_members_reset(struct server *server);
 
 /* ---- member_names.c ------------------------------------------------------ */
 
-/* Gives each unnamed server in `members` the display name that it sent when it
- * connected.
+/* Gives each unnamed server in `members` the display name that it announced.
+ * `now` is the current configuration.
  *
- * Older releases cannot decode a configuration that contains names. This
- * function therefore does nothing unless all servers in `now` and `members`
- * support names. */
+ * Does nothing if a current or new member might run an older release that
+ * cannot decode names. */
 void member_names_fill(const struct server *server,
                        const struct raft_config *now,
                        struct raft_member *members, size_t count);
@@ -196,9 +190,8 @@ void member_names_fill(const struct server *server,
 const char *member_names_announced(const struct server *server,
                                    raft_server_id id);
 
-/* Returns true if the members' display names may be stored in the
- * configuration. Older releases cannot decode names, so every member in `now`
- * must run a recent release. */
+/* Returns true if display names may be stored in the current configuration,
+ * `now`. Every member must run a release that can decode them. */
 bool member_names_supported(const struct server *server,
                             const struct raft_config *now);
 

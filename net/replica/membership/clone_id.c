@@ -11,11 +11,9 @@
 
 enum { FAMILY_BITS = 16 };
 
-/* Hashes a number. Clusters restored from the same data recognize each other by
- * an id prefix, which comes from this hash.
- *
- * The input may be the original cluster's id. Hashing keeps the original
- * cluster from having that prefix too. */
+/* Hashes a number, to make the id prefix of a restored cluster. Copying the
+ * original cluster's prefix would not work: the original would then look like
+ * one of the restored copies. */
 static uint64_t mix(uint64_t number)
 {
     return (number ^ number >> 32) * UINT64_C(0x9e3779b97f4a7c15);

@@ -11,13 +11,9 @@
 #include "net/replica/membership/clone_id.h"
 #include "net/replica/server.h"
 
-/* A restored server delays client requests at first, in case another server has
- * restored the same backup and should serve instead. To find out, it queries
- * all the servers that it knows.
- *
- * It normally waits for PROBE_ROUNDS rounds of queries, because a server that
- * is still starting may miss the first. Once GRACE_MS has passed, one round is
- * enough. */
+/* A restored server delays client requests while it asks other servers whether
+ * they restored the same backup (see clones.h). It asks PROBE_ROUNDS times, in
+ * case a server is still starting. */
 enum { PROBE_ROUNDS = 2, GRACE_MS = 3000 };
 
 /* Recognizes a restored cluster by its huge log indexes. To avoid reusing the
@@ -73,9 +69,9 @@ bool clones_should_probe(const struct server *server,
                : hello->cluster_id == ours && clones_switch_interrupted(server);
 }
 
-/* Connects to another cluster that was restored from the same data as ours. The
- * other cluster may not know about ours yet. Our connection tells it where we
- * are, so that it too can work out which of the two should serve. */
+/* Connects to another cluster that was restored from the same data, so that it
+ * learns about ours. Both must agree on which one serves clients, or their data
+ * would diverge. */
 static void dial(struct server *server,
                  const struct cluster_clone *cluster_clone)
 {
@@ -122,9 +118,8 @@ void clones_decide(struct clones *clones, const struct cluster_clone *self,
                    const struct cluster_clone *first)
 {
     if (first->cluster_id == 0 && clones->must_yield) {
-        /* We stopped serving in favor of another cluster restored from the same
-         * data, and now we cannot reach it. Keep refusing requests, because it
-         * may still be serving clients. */
+        /* The cluster that serves clients in our place has become unreachable.
+         * It may still be accepting writes, so keep rejecting requests here. */
         return;
     }
     clones->first = *first;
@@ -162,6 +157,8 @@ bool clones_in_grace_period(const struct server *server)
 {
     const struct clones *const clones = &server->clones;
 
+    /* Always wait for the first round of queries. Wait for further rounds only
+     * during the first GRACE_MS of the search. */
     return clones->began_ns != 0 &&
            (clones->probe_count == 0 ||
             (clones->probe_count < PROBE_ROUNDS &&

@@ -1,15 +1,10 @@
 /* SPDX-License-Identifier: MIT
  *
- * clones.h - handles "clones": separate clusters that were created from the
- * same data. Only one clone may serve clients, or their data would diverge.
+ * clones.h - handles one backup being restored on several machines.
  *
- * For example, restoring one backup on three machines creates three
- * single-server clusters. They find each other by querying the addresses in
- * --join or --peers every second. Then they all pick the same winner (see enum
- * clone_rank).
- *
- * A loser that has accepted no writes joins the winner. A loser with writes
- * rejects all requests, because diverged logs cannot be merged.
+ * Each machine then forms its own cluster, called a clone. If several clones
+ * accepted writes, their logs would diverge. The clones therefore find each
+ * other, and pick one to serve clients.
  *
  * Functions with a `server` parameter run on the event loop thread. */
 #ifndef NET_REPLICA_MEMBERSHIP_CLONES_H
@@ -25,14 +20,18 @@
 struct net_hello;
 struct server;
 
-/* Restoring one backup on several machines creates several clusters, called
- * clones. Only the clone with the highest rank keeps serving. The ranks are
- * listed from lowest to highest. On a tie, the smaller cluster id wins. */
+/* Priorities, from lowest to highest, for clusters restored from the same
+ * backup. To keep their data from diverging, only the cluster with the highest
+ * priority serves clients. On a tie, the smaller cluster id wins. */
 enum clone_rank {
+    /* No writes since the restore. If this cluster loses, its server joins the
+     * winner. */
     CLONE_UNWRITTEN,
+    /* The cluster has accepted writes. If it loses, it rejects all requests,
+     * because diverged logs cannot be merged. */
     CLONE_WRITTEN,
-    /* A cluster that never stops serving in favor of another one. Either it has
-     * several members, or it was started without --join and --peers. */
+    /* The cluster does not search for other copies of itself, so it will never
+     * give way to one. For example, it already has several members. */
     CLONE_ESTABLISHED
 };
 
@@ -51,17 +50,18 @@ struct clones {
     /* When this server began to search for clones; 0 if it is not searching. A
      * clone is another cluster that was restored from the same data as ours. */
     uint64_t began_ns;
-    /* The number of finished rounds in the search for clones (other clusters
-     * restored from our data). Each round queries all known servers. */
+    /* How many times this server has queried all known servers, to find out
+     * whether they restored the same backup. */
     unsigned probe_count;
-    /* The clone with the best claim to keep serving, not counting our own
-     * cluster. Clones are clusters restored from the same data. */
+    /* The highest-ranking other cluster that was restored from the same backup
+     * as ours (see enum clone_rank). */
     struct cluster_clone first;
-    /* The id of the clone (a cluster restored from our data) that we last
-     * announced ourselves to. It keeps us from repeating the announcement. */
+    /* We connect to the cluster in `first`, so that it learns that ours exists.
+     * This is the id of the last cluster contacted, kept to avoid connecting
+     * again. */
     uint64_t notified_cluster;
-    /* True if this server must stop serving clients. Another cluster was
-     * restored from the same data, and will serve instead. */
+    /* True if this server must reject client requests, because another cluster
+     * serves them in our place (see the top of this file). */
     bool must_yield;
     bool warned;
 };
@@ -70,41 +70,35 @@ struct clones {
  * --force-new-cluster. */
 bool clones_is_restored(const struct server *server);
 
-/* Decides whether our cluster must stop serving in favor of a clone: another
- * cluster restored from the same data. Stores the answer in
- * server->clones.must_yield. Returns true if the search for clones should
- * continue.
+/* Updates server->clones with the caller's search for other clusters restored
+ * from the same backup. Returns true if the search should continue. Called once
+ * per event loop iteration.
  *
- * The caller does the search, and passes its progress once per event loop
- * iteration:
- * - `may_probe` is false if the caller can no longer search.
- * - `first` is the best clone found so far, according to clone_outranks().
- * - `probe_count` is the number of times it has queried all known servers. */
+ * - `may_probe`: false if the caller can no longer search.
+ * - `first`: the highest-ranking cluster found (enum clone_rank).
+ * - `probe_count`: how many times all known servers have been queried. */
 bool clones_poll(struct server *server, bool may_probe,
                  const struct cluster_clone *first, unsigned probe_count);
 
-/* Returns "written" if our cluster has accepted a write since it was restored,
- * and "unwritten" if not. Clusters restored from the same data compare this
- * value to decide which of them keeps serving. Returns NULL if this server is
- * not searching for such clusters. */
+/* Returns our cluster's rank (enum clone_rank) as text: "written" if it has
+ * accepted a write since it was restored, or else "unwritten". Returns NULL
+ * unless this server is searching for other restored copies. */
 const char *clones_rank_text(const struct server *server);
 
-/* Returns true if this server is halfway through moving to another cluster. It
- * has discarded its old log, but has not received the new cluster's
- * configuration. This can happen if the server restarts between those two
- * steps. */
+/* Returns true if this server has discarded its log in order to join another
+ * cluster, but has no configuration from that cluster yet. A restart between
+ * the two steps can leave it in this state. */
 bool clones_switch_interrupted(const struct server *server);
 
-/* Decides which of two clusters restored from the same data keeps serving: ours
- * (`self`) or the other (`first`). Sets clones->must_yield if ours must
- * stop. */
+/* Compares our cluster, `self`, with `first`, the highest-ranking other cluster
+ * restored from the same backup. Sets clones->must_yield if ours loses, and so
+ * must stop serving clients. */
 void clones_decide(struct clones *clones, const struct cluster_clone *self,
                    const struct cluster_clone *first);
 
-/* Returns true if this server should ask a newly connected peer for details of
- * the peer's cluster. It needs them in two cases:
- * - Both clusters were restored from the same data, so one must stop serving.
- * - This server is halfway through joining the peer's cluster. */
+/* Returns true if we should ask a newly connected peer about its cluster. We
+ * ask if its cluster id suggests that it restored the same backup as we did. We
+ * also ask in order to finish joining its cluster. */
 bool clones_should_probe(const struct server *server,
                          const struct net_hello *hello);
 
