@@ -32,14 +32,15 @@ const char *net_address_text(const struct net_address *address,
 /* Returns the monotonic time (net/clock.h) in milliseconds. */
 uint64_t net_clock_ms(void);
 
-/* net_listen_on(), net_connect_to() and net_accept_from() return a non-blocking
- * socket that the caller must close, or -1 with errno set.
- *
- * The last two take a timeout, `silence_ms`. The connection fails if sent data
- * goes unacknowledged for that long. This works only where TCP_USER_TIMEOUT
- * exists. */
+/* Returns a non-blocking listening socket that the caller must close, or -1
+ * with errno set. */
 int net_listen_on(const struct net_address *address);
+/* Starts connecting. Returns a non-blocking socket that the caller must close,
+ * or -1 with errno set. On systems with TCP_USER_TIMEOUT, the connection fails
+ * if sent data goes unacknowledged for `silence_ms`. */
 int net_connect_to(const struct net_address *address, uint32_t silence_ms);
+/* Accepts a connection. The result and `silence_ms` are as for
+ * net_connect_to(). */
 int net_accept_from(int listen_fd, struct net_address *address,
                     uint32_t silence_ms);
 
@@ -60,9 +61,9 @@ size_t net_unacknowledged_bytes(int fd);
  * received data. Returns false on systems that cannot report this. */
 bool net_was_silent(int fd, uint32_t milliseconds);
 
-/* Returns true if we have sent data on this connection since we last received
- * any. It compares the kernel's timestamps, which are accurate to a few
- * milliseconds. Returns true on systems that cannot report this. */
+/* Returns true if the last data on this connection was sent by us rather than
+ * received. The order is accurate to a few milliseconds. On systems other than
+ * Linux, the result is always true. */
 bool net_sent_since_receive(int fd);
 
 /* Returns true if this errno value only means that the call should be retried

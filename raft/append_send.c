@@ -9,12 +9,11 @@
  */
 #include "raft/internal.h"
 
-/* Sends a follower one AppendEntries request with entry_count entries, starting
- * at its next_index.
+/* Queues an AppendEntries request in *out, with entry_count entries starting at
+ * the follower's next_index.
  *
- * The message is only queued in *out, and its `entries` pointer is not set yet.
- * The log could still grow and move in memory before raft_step() returns.
- * raft_attach_entries() therefore sets the pointer last. */
+ * Leaves the `entries` pointer unset, because the log may still be reallocated.
+ * raft_attach_entries() sets it just before raft_step() returns. */
 static void send_append(struct raft *r, size_t slot, size_t entry_count,
                         struct raft_effects *out)
 {
@@ -227,9 +226,9 @@ static raft_index next_try(const struct raft *r,
     return raft_min(one_back, ours > 0 ? ours + 1 : result->conflict_index);
 }
 
-/* Returns true if a follower's rejection of AppendEntries is out of date, so
- * that the leader should ignore it. A rejection is current only if it answers
- * the latest request, or an earlier one whose reply we are still awaiting. */
+/* Returns true if a follower's rejection of AppendEntries is out of date and
+ * should be ignored. For example, the leader may have lowered next_index since
+ * it sent the rejected request. */
 static bool is_stale_refusal(const struct raft *r, size_t slot,
                              raft_index prev_log_index)
 {

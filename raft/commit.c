@@ -12,18 +12,11 @@ bool raft_own_term_is_committed(const struct raft *r)
     return raft_log_term_at(&r->log, r->commit_index) == r->current_term;
 }
 
-/* Raises the leader's commit_index as far as possible. This is the last of the
- * rules for leaders in Figure 2. The new commit_index, n, must meet both of
- * these conditions:
+/* Raises the leader's commit_index to the highest index n that is safe to
+ * commit (Figure 2). Three rules from rules.h apply:
  *
- * LDR_4  A majority of the servers have match_index >= n.
- * CM_1   Entry n is from the current term. An entry from an older term is never
- *        committed by counting replicas (5.4.2, Figure 8). If entry n is from
- *        an older term, so are all earlier entries, and the search can stop.
- *
- * Our disk writes are asynchronous, so we add a rule on how to count the
- * majority:
- *
+ * LDR_4  A majority of the servers must have match_index >= n.
+ * CM_1   Entry n must be from the current term (5.4.2, Figure 8).
  * PS_3   The leader counts itself only for the entries that are on its own disk
  *        (dissertation 10.2.1). */
 void raft_advance_leader_commit(struct raft *r, struct raft_effects *out)
@@ -44,6 +37,8 @@ void raft_advance_leader_commit(struct raft *r, struct raft_effects *out)
                         raft_log_term_at(&r->log, n) == r->current_term)) {
                 r->commit_index = n;
             }
+            /* Stop either way. If entry n is from an older term, so are all
+             * earlier entries. */
             return;
         }
         /* Entry n is not on a majority yet. Continue with the highest entry

@@ -41,20 +41,21 @@ bool pending_reserve(struct pending_writes *p, size_t more);
 /* Appends a write. Space must have been reserved with pending_reserve(). */
 void pending_add(struct pending_writes *p, const struct pending_write *write);
 
-/* Moves the oldest pending write to *write if its outcome is now known, and
- * otherwise returns false.
+/* Moves the oldest pending write to *write if its outcome is now known.
+ * Otherwise returns false. Pass the index and term of the entry just applied.
  *
- * `index` and `term` identify the log entry that was just applied. The outcome
- * is known if that entry is at or after the write's index, or has a later
- * term. */
+ * The outcome is known once the write's index has been applied. Applying an
+ * entry from a later term also decides it, because terms in a log never
+ * decrease. */
 bool pending_pop_decided(struct pending_writes *p, raft_index index,
                          raft_term term, struct pending_write *write);
 
-/* Returns the outcome of a write that pending_pop_decided() returned. `index`
- * and `term` identify the log entry that was just applied.
- * - REQUEST_DONE: that entry is the write.
- * - REQUEST_UNKNOWN: a snapshot skipped over the write's index.
- * - REQUEST_SUPERSEDED: another leader's entries replaced the write. */
+/* Returns a write's outcome, given the index and term of the entry just
+ * applied. The write must come from pending_pop_decided().
+ * - REQUEST_DONE: the write was applied.
+ * - REQUEST_SUPERSEDED: another leader overwrote it.
+ * - REQUEST_UNKNOWN: we installed a snapshot, and cannot tell whether it
+ *   includes the write. */
 enum request_outcome pending_outcome(const struct pending_write *write,
                                      raft_index index, raft_term term);
 

@@ -8,9 +8,8 @@
 
 enum {
     IDLE_BROADCAST_NS = 1000000,
-    /* The smallest batch of reads that is worth waiting for. The reads in a
-     * batch share one round of heartbeats. For fewer reads, an extra round
-     * costs less than waiting. */
+    /* The leader delays reads so that many can share one round of heartbeats.
+     * If it expects fewer reads than this, it skips the delay. */
     FEW_READS = 8
 };
 
@@ -89,9 +88,8 @@ static void start_level(struct server *server, struct request **waiting,
         struct request *requests = end_group(reads, group);
 
         if (error == RAFT_EBUSY) {
-            /* The Raft core is busy, so put the reads back to retry later. This
-             * overwrites nothing: *waiting was emptied above, and no read has
-             * been added since. */
+            /* Raft cannot take more reads now. Return them to the waiting list,
+             * which is still empty, and retry later. */
             *waiting = requests;
             return;
         }
@@ -138,9 +136,9 @@ void reads_start(struct server *server, bool accepts_requests)
     while (accepts_requests && (count = add_batch(server, now_ns)) > 0) {
         batcher_start(&reads->batcher, count, now_ns);
         start_level(server, &reads->consistent, RAFT_READ_CONSISTENT);
-        /* New reads normally wait for the current round of heartbeats to end.
-         * If no round is in flight, as in a single-server cluster, reset the
-         * batching state so that they do not wait in vain. */
+        /* If these reads finished at once, as in a single-server cluster,
+         * forget the batch. Otherwise the next reads would be delayed for
+         * nothing. */
         if (reads->rounds == 0) {
             reads->batcher = (struct batcher){0};
         }
@@ -151,6 +149,8 @@ void reads_broadcast_commit(struct server *server)
 {
     struct reads *reads = &server->reads;
     const uint64_t now = net_clock_ns();
+    /* A follower that forwarded a request needs the commit index to answer its
+     * client. In that case, send the index without delay. */
     const bool is_awaited = server->forwarded.serving_count > 0;
     struct raft_status status;
 
@@ -164,8 +164,8 @@ void reads_broadcast_commit(struct server *server)
     } else if (is_awaited || now - reads->idle_since_ns >= IDLE_BROADCAST_NS) {
         reads->idle_since_ns = 0;
         reads->broadcast_index = status.commit_index;
-        /* A linearizable read makes the leader send heartbeats, which carry the
-         * new commit index. So submit a dummy read, and ignore its result. */
+        /* Tell the followers the new commit index now. We do that by submitting
+         * a dummy read, which makes Raft send heartbeats. */
         server_check_step(server, raft_node_read(server->node, ++reads->last_id,
                                                  RAFT_READ_CONSISTENT));
     }

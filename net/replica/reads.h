@@ -1,13 +1,10 @@
 /* SPDX-License-Identifier: MIT
  *
- * reads.h - holds reads until the leader has confirmed that it still leads
- * (section 8). It confirms that either with a round of heartbeats (ReadIndex)
- * or by holding an unexpired lease.
+ * reads.h - handles clients' read requests on the leader.
  *
- * All waiting reads of the same kind go to the Raft core as one group, so they
- * share one round of heartbeats. A read never joins a round that began before
- * it arrived; it waits for the next round. batcher.h decides when that round
- * starts.
+ * Before answering a read, the leader must confirm that it still leads (section
+ * 8). It normally does so with a round of heartbeats, which many reads can
+ * share. A read that arrives during a round must wait for the next one.
  *
  * All functions run on the event loop thread. */
 #ifndef NET_REPLICA_READS_H
@@ -46,8 +43,9 @@ struct reads {
     struct batcher batcher;
     /* The commit index that reads_broadcast_commit() last announced. */
     raft_index broadcast_index;
-    /* The time at which the leader found its whole log committed, with the new
-     * commit index still to be announced. 0 if there is nothing to announce. */
+    /* The time at which the leader became idle, with all its entries committed.
+     * Shortly afterwards, it sends followers the commit index and resets this
+     * field to 0. */
     uint64_t idle_since_ns;
 };
 
@@ -61,14 +59,9 @@ void reads_add(struct reads *reads, struct request *request);
  * `accepts_requests` is true. */
 void reads_start(struct server *server, bool accepts_requests);
 
-/* Sends a round of heartbeats to tell the followers about a new commit index,
- * so that they apply the last write promptly.
- *
- * The leader first waits a millisecond. If another write arrives in that time,
- * its AppendEntries carries the commit index, and no heartbeats are needed.
- *
- * There is no wait while a follower has forwarded a request to us. That
- * follower needs the commit index before it can answer its client. */
+/* Sends heartbeats once the leader has been idle for about a millisecond after
+ * a commit. The followers then learn the new commit index, and can apply the
+ * last write promptly. */
 void reads_broadcast_commit(struct server *server);
 
 /* Completes a group of reads once the Raft core reports whether this server was

@@ -133,9 +133,8 @@ static struct request *allocate_request(struct request_queue *request_queue,
     request->reply = request->rest + bytes;
     request->reply_bytes = 0;
     request->params = *params;
-    /* The request keeps its own copy of the command or member list, in the
-     * array `rest` at its end. A request never has both, so the two pointers
-     * can share that array. */
+    /* Copy the command or member list into request->rest. Both fields below can
+     * point there, because a request uses at most one of them. */
     request->params.command = request->rest;
     request->params.members = (const struct request_member *)request->rest;
     if (bytes > 0) {

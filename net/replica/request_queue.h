@@ -66,18 +66,15 @@ enum request_outcome {
     REQUEST_UNKNOWN,
     /* The request had no effect, because the server is shutting down. */
     REQUEST_STOPPING,
-    /* The outcomes below come with an explanation in request_result.reason.
-     * They are mainly for membership changes, leadership transfers and
-     * snapshots. */
     /* The request had no effect, because it is impossible in the cluster's
-     * current state. */
+     * current state. request_result.reason has the details. */
     REQUEST_CONFLICT,
-    /* The request was not carried out, because a server that it needs is
-     * unreachable or refuses to take part. raftd also returns this for a write
-     * that needs a newer release on some member. */
+    /* The request was not carried out, because another server is unreachable,
+     * refuses to take part, or runs outdated software. request_result.reason
+     * has the details. */
     REQUEST_UNREACHABLE,
-    /* The request had no effect: the server tried to carry it out, but
-     * failed. */
+    /* The request had no effect: the server tried to carry it out, but failed.
+     * request_result.reason has the details. */
     REQUEST_FAILED
 };
 
@@ -105,20 +102,17 @@ struct request_result {
 
 enum { REQUEST_MAX_MEMBERS = 9 };
 
-/* The kind of membership change.
- * - REQUEST_MEMBERS_SET replaces the whole list of voters. It fails with
- *   REQUEST_CONFLICT while another change is in progress.
- * - REQUEST_MEMBERS_ADD adds voters. If a wiped server returns with a new id,
- *   adding it also removes its old id.
- * - REQUEST_MEMBERS_REMOVE removes voters.
- *
- * Additions and removals wait for earlier changes to finish.
- *
- * Any change fails with REQUEST_CONFLICT if it cannot reach a majority of the
- * new configuration. request_params.force skips that check. */
+/* The kind of membership change. A change fails with REQUEST_CONFLICT if a
+ * majority of the new members is unreachable, unless request_params.force is
+ * set. */
 enum request_change_kind {
+    /* Replace the whole list of voters. Fails with REQUEST_CONFLICT while
+     * another change is in progress. */
     REQUEST_MEMBERS_SET = 0,
+    /* Add voters, after earlier changes finish. A server that was wiped and has
+     * a new id replaces its old entry. */
     REQUEST_MEMBERS_ADD,
+    /* Remove voters, after earlier changes finish. */
     REQUEST_MEMBERS_REMOVE
 };
 
@@ -134,22 +128,15 @@ struct request_member {
  * along with the command or the member list. */
 struct request_params {
     enum request_type type;
-    /* The request's deadline, or 0 for none. After the deadline, a write is no
-     * longer proposed, and a membership change stops waiting for the new
-     * servers.
-     *
-     * A follower forwards a request to the leader only if it has a deadline.
-     * Otherwise the follower might wait for the reply forever. */
+    /* The time at which the server gives up on starting this request; 0 for no
+     * deadline. Followers forward only requests with a deadline, so that they
+     * never wait forever for the leader. */
     uint64_t until_ns;
-    /* This field has two uses when a follower forwards the request to the
-     * leader.
+    /* A hash of this server's access rules and size limits, or 0 if the request
+     * was not checked against them. The leader accepts a forwarded request only
+     * if its own hash is the same.
      *
-     * First, it is a hash of the settings that the request was checked against,
-     * such as tokens and size limits; 0 if there was no check. The leader
-     * accepts the request only if its own settings have the same hash.
-     *
-     * Second, a nonzero value turns off resending (forwarding.h). Callers that
-     * set it must retry by themselves. */
+     * If this is nonzero, the caller must do its own retries (forwarding.h). */
     uint64_t policy;
     const uint8_t *command; /* the state machine command of a write */
     size_t command_bytes;
@@ -195,17 +182,16 @@ void request_submit_and_wait(struct request_queue *request_queue,
                              uint64_t deadline_ns,
                              struct request_result *result);
 
-/* To submit a request without blocking:
- * 1. Call request_create(), passing a callback as `finish`. It returns NULL if
- *    out of memory.
- * 2. Call request_submit(). Here REQUEST_DONE means only that the request was
- *    queued; any other value means that it was rejected.
- * 3. For a queued request, the event loop thread later calls the callback with
- *    the result, exactly once. */
+/* Receives the result of a queued request. Called exactly once, on the event
+ * loop thread. */
 typedef void request_callback(void *self, const struct request_result *result);
+/* Creates a request for request_submit(), or returns NULL if out of memory. The
+ * result will be passed to the callback `finish`. */
 struct request *request_create(struct request_queue *request_queue,
                                const struct request_params *params,
                                request_callback *finish, void *self);
+/* Queues a request without blocking. Returns REQUEST_DONE if it was queued, or
+ * else the reason for rejecting it. */
 enum request_outcome request_submit(struct request *request);
 /* Takes a submitted request back, so that it never runs and finish() is never
  * called. Returns false if the event loop has already dequeued the request. */
@@ -216,17 +202,11 @@ void request_release(struct request *request);
 
 /* ---- Functions called by the event loop thread --------------------------- */
 
-/* Once the event loop has dequeued a request, it owns that request until it
- * calls request_complete(). */
-
 /* The kinds of request that are handled in batches, so that many requests share
- * one round of messages to the followers.
- *
- * REQUEST_BATCH_READS covers REQUEST_READ_CONSISTENT and REQUEST_RENEW_SESSION.
- * Neither writes to the log, but both need a round of heartbeats. */
+ * one round of messages to the followers. */
 enum request_batch {
     REQUEST_BATCH_WRITES,
-    REQUEST_BATCH_READS,
+    REQUEST_BATCH_READS, /* linearizable reads and session renewals */
     REQUEST_BATCH_COUNT
 };
 
@@ -237,10 +217,11 @@ struct request *request_queue_take_all(struct request_queue *request_queue);
  * Returns a linked list, oldest first, or NULL if there are no such
  * requests. */
 struct request *request_queue_take_others(struct request_queue *request_queue);
-/* Dequeues all requests of the kind `which`, and returns them as a linked list.
+/* Dequeues all requests of the kind `which`, as a linked list. Returns NULL if
+ * fewer than `at_least` are queued.
  *
- * If fewer than `at_least` are queued, leaves them there and returns NULL. The
- * queue wakes the event loop when their number reaches `at_least`. */
+ * The queue remembers `at_least`, and wakes the event loop once that many
+ * requests are waiting. */
 struct request *request_queue_take_batch(struct request_queue *request_queue,
                                          enum request_batch which,
                                          size_t at_least);
@@ -267,7 +248,8 @@ const uint8_t *request_reply_of(const struct request *request,
                                 size_t *byte_count);
 
 /* Completes a request, by waking the thread that waits for it or by calling its
- * finish() callback. The event loop must not use the request afterwards. */
+ * finish() callback. The event loop owns a dequeued request until this call,
+ * and must not use it afterwards. */
 void request_complete(struct request *request,
                       const struct request_result *result);
 

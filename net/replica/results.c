@@ -72,9 +72,8 @@ void results_add(struct server *server, struct request *request,
                  enum request_outcome outcome,
                  const struct apply_result *applied)
 {
-    /* A write that a new leader overwrote in the log had no effect, so we can
-     * safely retry it on that leader. Skip the retry if `policy` is nonzero:
-     * that marks callers that prefer to retry by themselves (forwarding.h). */
+    /* A write that a new leader overwrote had no effect, so it is safe to
+     * retry. Callers that do their own retries opt out by setting `policy`. */
     const bool repeats = outcome == REQUEST_SUPERSEDED &&
                          request_params_of(request)->policy == 0;
 
@@ -95,6 +94,8 @@ void results_add_forwarded(struct server *server, struct request *request,
                            const struct apply_result *applied)
 {
     if (request_params_of(request)->type == REQUEST_WRITE) {
+        /* The leader's metrics already count this write's real outcome, so do
+         * not count that outcome twice. */
         server->status.counts.writes[REQUEST_NOT_LEADER]++;
     }
     buffer_result(server, request, outcome, applied);

@@ -49,16 +49,12 @@ void results_add(struct server *server, struct request *request,
                  enum request_outcome outcome,
                  const struct apply_result *applied);
 /* Buffers the final result of a request that this server forwarded to the
- * leader. The request is never forwarded again.
- *
- * The client receives `outcome`. Our metrics record a write as
- * REQUEST_NOT_LEADER instead, so that its outcome is counted only on the
- * leader. */
+ * leader. The request is never forwarded again. */
 void results_add_forwarded(struct server *server, struct request *request,
                            enum request_outcome outcome,
                            const struct apply_result *applied);
-/* Buffers the same outcome for every request in a linked list. Like
- * results_add(), it may forward a request to the leader instead. */
+/* Calls results_add() with the same outcome for every request in a linked
+ * list. */
 void results_add_list(struct server *server, struct request *requests,
                       enum request_outcome outcome);
 /* Completes the requests whose results were buffered by results_add(). */

@@ -289,11 +289,11 @@ void writes_complete_all(struct server *server, enum request_outcome outcome);
 bool writes_apply(void *self, raft_index index, const struct raft_entry *entry,
                   struct raft_effects *out);
 
-/* Answers the clients whose writes are now known to have succeeded or failed.
+/* Answers the clients whose writes are decided, now that the log is applied up
+ * to the entry with this index and term.
  *
- * Call it after applying a log entry, with the entry's index and term, and the
- * state machine's result in `applied`. Also call it after installing a
- * snapshot, with the snapshot's last index and term, and NULL. */
+ * `applied` is the state machine's result for that entry. It is NULL if we
+ * installed a snapshot instead of applying the entry. */
 void writes_on_applied(struct server *server, raft_index index, raft_term term,
                        const struct apply_result *applied, uint64_t now_ns);
 

@@ -9,13 +9,11 @@
 #include "net/replica/machine_name.h"
 #include "net/replica/server.h"
 
-/* Limits on the number of outstanding requests.
- *
- * An overloaded server normally rejects writes, but it can be set to make them
- * wait (backpressure). It then uses the larger limit, which has room for all
- * the requests that followers can forward to it at once. */
+/* Limits on the number of outstanding requests. */
 enum {
     MAX_WAITING = 4096,
+    /* Used if an overloaded server makes writes wait instead of rejecting them.
+     * This fits every request that the followers can forward at once. */
     MAX_WAITING_WITH_BACKPRESSURE = RAFT_MAX_SLOTS * FORWARDED_MAX
 };
 
@@ -50,17 +48,16 @@ static int record_machine_name(struct server *server)
     return 0;
 }
 
-/* Fails if the data directory is labeled with the name of another program's
- * state machine.
- *
- * An empty directory gets our label now. A directory with data gets it later,
- * in server_start(), once loading has shown that the data is ours. */
+/* Fails if the data directory belongs to another program. To detect that, each
+ * program stores its state machine's name in its directory. */
 static int check_machine_name(struct server *server)
 {
     const struct server_options *options = server->options;
     struct storage_error error;
 
     if (storage_identity(server->storage)->cluster_id == 0) {
+        /* The directory is new, so store our name now. An existing directory
+         * gets the name only after its data has loaded successfully. */
         return record_machine_name(server);
     }
     if (!machine_name_fits_directory(options->machine_name, server->storage,

@@ -45,10 +45,9 @@ struct server_status {
     /* True if this server is alone in a cluster that holds no data, and so may
      * still abandon that cluster to join another. */
     bool may_switch_cluster;
-    /* "written" if this cluster has accepted a write since it was restored, and
-     * "unwritten" if not. Clusters restored from the same data compare this
-     * value to decide which of them keeps serving. NULL if this server is not
-     * searching for such clusters. */
+    /* For a cluster restored from a backup: "written" if it has accepted a
+     * write since, and otherwise "unwritten". May be NULL. See
+     * membership/clones.h for its use. */
     const char *clone_rank;
     /* The leader's Raft address; "" if unknown. */
     char leader_raft[RAFT_MAX_ADDRESS_BYTES];
@@ -59,24 +58,22 @@ struct server_status {
     /* Milliseconds since this server last heard from a leader: 0 on the leader
      * itself, and UINT64_MAX if it never has. */
     uint64_t last_contact_ms;
-    /* When this status was last updated, by net_clock_ns(). Other threads use
-     * it to notice a stuck event loop; 0 turns that check off. */
+    /* The time of the last status update, on the net_clock_ns() clock. An old
+     * value means that the event loop is stuck; 0 means unknown. */
     uint64_t updated_ns;
-    /* The time, by net_clock_ns(), until which no other server can become
-     * leader (the read lease). Until then, client threads may read the state
-     * machine directly. A leadership transfer lets another server lead sooner,
-     * so the leader must clear this field first. */
+    /* No other leader can be elected before this time, so client threads may
+     * read the state machine until then. Uses the net_clock_ns() clock. Must be
+     * cleared before the leader hands over its leadership. */
     uint64_t lease_until_ns;
     /* True if this server is ready for clients. All of these must hold:
      * - It knows a leader.
-     * - It has caught up with a leader at some point since it started.
+     * - It has caught up with a leader since it started.
      * - Its disk works.
-     * - Its cluster is not an accidental duplicate (see join_must_yield()). */
+     * - It is not in a second cluster that an operator created by mistake. */
     bool ready;
     char not_ready_reason[STATUS_REASON_BYTES]; /* why `ready` is false */
-    /* True if this server may lack data that clients expect. Either it has not
-     * caught up with the leader since it started, or its cluster is an
-     * accidental duplicate (see join_must_yield()). */
+    /* True if this server may lack data that clients expect. For example, it
+     * may not have caught up with the leader since it started. */
     bool may_be_missing_data;
     /* The name that each member announced, in the order of config.members; ""
      * if unknown. */

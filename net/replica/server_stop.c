@@ -5,9 +5,9 @@
  */
 #include "net/replica/server.h"
 
-/* Returns true until a leadership transfer is over, which is normally when this
- * server learns who the new leader is. Stepping down is not enough, because we
- * still have to forward our clients' writes to the new leader. */
+/* Returns true while shutdown must wait for a leadership transfer. After
+ * stepping down, we keep waiting until we know the new leader, so that we can
+ * forward our clients' writes to it. */
 static bool is_transferring(const struct server *server)
 {
     struct raft_status status;

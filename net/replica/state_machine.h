@@ -75,9 +75,9 @@ struct server_machine {
      * disks are full. If this callback is NULL, every command counts as
      * adding data. */
     bool (*adds_data)(const uint8_t *command, size_t byte_count);
-    /* Returns the oldest software version that can read the state machine's
-     * current data, given as a protocol version number. The leader refuses to
-     * add a server that runs an older version. */
+    /* Returns the lowest protocol version that a server needs in order to read
+     * the current state. The leader refuses to add a server with a lower
+     * version. */
     uint16_t (*min_protocol_version)(void *self);
 };
 

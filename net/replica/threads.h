@@ -26,9 +26,9 @@ bool thread_wait_until(pthread_cond_t *condition, pthread_mutex_t *mutex,
  * by libraries. Does nothing on macOS. */
 void thread_set_stack_size(size_t byte_count);
 
-/* Tells the scheduler that the calling thread need not run the moment it is
- * woken (SCHED_BATCH). Client threads call this. The event loop can then wake
- * many clients in a row without losing the CPU. Does nothing on macOS. */
+/* Keeps the calling thread from preempting other threads when it wakes up
+ * (SCHED_BATCH). Threads that serve clients call this, so that they do not
+ * interrupt the event loop. Does nothing on macOS. */
 void thread_use_batch_scheduling(void);
 
 /* Lowers the CPU priority of the calling thread, for long background work. Does

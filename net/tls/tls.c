@@ -153,8 +153,8 @@ static const char *close_reason(const struct link *link, int result)
         return NULL;
     }
     if (SSL_session_reused(link->ssl)) {
-        /* The two sides agreed on a pre-shared key, which OpenSSL reports as a
-         * "reused session". So the failure was not caused by a wrong key. */
+        /* The peer had the right key, so the connection failed for another
+         * reason. (OpenSSL calls a pre-shared key match a "reused session".) */
         return "connection closed by the peer";
     }
     /* Check whether we dialed a port that does not speak TLS, such as an HTTP
@@ -181,12 +181,9 @@ static const char *receive(void *self, uint8_t *to, size_t max, size_t *count)
     return close_reason(link, result);
 }
 
-/* Writes one TLS record at a time until the socket would block.
- *
- * A blocked SSL_write() must be retried with the same bytes and length, before
- * anything else is written. For that reason, we never ask the peer to renew its
- * keys when we renew ours. The peer's SSL_read() would write a reply, possibly
- * while one of its writes is blocked. */
+/* Writes one TLS record at a time until the socket would block. OpenSSL
+ * requires a blocked write to be retried with the same bytes and length, before
+ * anything else is written. */
 static const char *send_all(void *self, const uint8_t *bytes, size_t byte_count,
                             size_t *count)
 {
@@ -199,6 +196,9 @@ static const char *send_all(void *self, const uint8_t *bytes, size_t byte_count,
 
             link->retry_bytes = left < RECORD_BYTES ? (int)left : RECORD_BYTES;
             if (++link->record_count % REKEY_AFTER == 0) {
+                /* Renew only our own keys. If we asked the peer to renew too,
+                 * its reply could interrupt a write that it still has to
+                 * retry. */
                 SSL_key_update(link->ssl, SSL_KEY_UPDATE_NOT_REQUESTED);
             }
         }

@@ -11,13 +11,15 @@
  * takes less than an election timeout and all of them are responding. */
 #include "raft/internal.h"
 
-/* The leader abandons a membership change if a new server makes no progress for
- * MAX_STALL_TIMEOUTS election timeouts. This limit is generous, because the new
- * server may be loading a large snapshot.
- *
- * If the server does not even respond, the leader gives up SILENT_TICK_WEIGHT
- * times sooner. */
-enum { MAX_STALL_TIMEOUTS = 100, SILENT_TICK_WEIGHT = 10 };
+enum {
+    /* The leader gives up on a new server that makes no progress for this many
+     * election timeouts. The limit is high, because loading a snapshot can be
+     * slow. */
+    MAX_STALL_TIMEOUTS = 100,
+    /* While a new server does not respond at all, each tick counts as this many
+     * ticks without progress. */
+    SILENT_TICK_WEIGHT = 10
+};
 
 static void begin_round(struct raft *r)
 {
@@ -32,12 +34,9 @@ void raft_begin_catch_up(struct raft *r)
     begin_round(r);
 }
 
-/* Records how many bytes of our snapshot a follower has stored. The leader
- * gives up on adding a server that stops making progress.
- *
- * Only a new maximum counts as progress. The transfer restarts whenever we take
- * a newer snapshot, so a slow follower could otherwise keep us waiting
- * forever. */
+/* Records how many bytes of our snapshot a follower has stored. Only a new
+ * maximum counts as progress, so a transfer that keeps restarting eventually
+ * times out. */
 void raft_record_snapshot_progress(struct raft *r, size_t slot,
                                    uint64_t bytes_stored)
 {
@@ -88,9 +87,8 @@ enum raft_catch_up raft_catch_up(struct raft *r, struct raft_effects *out)
         }
         if (r->match_index[slot] >= r->change.round_end &&
             !is_silent(r, slot)) {
-            /* This new server has every entry that we are waiting for. Reset
-             * its no-progress timer, so that it does not time out while slower
-             * servers catch up. */
+            /* This new server has caught up for this round. Do not let it time
+             * out while slower servers catch up. */
             peer->ticks_stalled = 0;
             continue;
         }

@@ -31,15 +31,14 @@ void raft_lease_tick(struct raft *r, uint32_t ticks)
 static bool hears_leader(const struct raft *r)
 {
     if (r->role == RAFT_LEADER) {
-        /* With CheckQuorum, a leader steps down when it loses its majority, so
-         * it can trust that it still leads. Without CheckQuorum, it may have
-         * been replaced without knowing it. */
+        /* With CheckQuorum, a leader steps down soon after losing its majority,
+         * so it may assume that it is current. Without CheckQuorum, it might
+         * have been replaced long ago. */
         return r->settings.options.check_quorum;
     }
-    /* Assume that a leader exists if we heard from one recently, whatever its
-     * term. It may be serving reads, relying on our promise not to vote for a
-     * while. Assume the same just after a restart, because we may have made
-     * such a promise and forgotten it. */
+    /* True if we heard from a leader of any term within the minimum election
+     * timeout. Also true just after a restart, because we may have heard from
+     * one and forgotten it. */
     return r->hold_ticks_left > 0 ||
            r->ticks_since_leader < r->settings.election_ticks_min;
 }
@@ -50,9 +49,8 @@ bool raft_disrupts_live_leader(const struct raft *r,
 {
     if (m->type != RAFT_REQUEST_VOTE || m->request_vote.by_transfer ||
         !r->settings.options.stickiness) {
-        /* Handle the message normally. We ignore only vote requests, and only
-         * if the stickiness option is on. Even then, we never ignore a
-         * candidate that the leader chose as its successor. */
+        /* Ignoring vote requests (stickiness) is optional. It never applies to
+         * a candidate that the leader chose as its successor. */
         return false;
     }
     return rule_if(out, MB_8, hears_leader(r));
@@ -69,23 +67,19 @@ uint32_t raft_promised_ticks(const struct raft *r)
     return max > 0 && max < s->election_ticks_min ? max : s->election_ticks_min;
 }
 
-/* Keeps a restarted server from voting too early.
- *
- * With leases (dissertation 6.4.1), each AppendEntries reply promises the
- * leader that we will not vote for a while. A restart forgets that promise. So
- * we vote for nobody, not even ourselves, until it must have expired. */
+/* Keeps a restarted server from voting for a while, even for itself. A leader's
+ * lease (dissertation 6.4.1) relies on its followers not voting soon after a
+ * heartbeat. We may have received one just before the restart. */
 void raft_hold_vote_after_restart(struct raft *r, struct raft_effects *out)
 {
     if (!r->settings.options.lease || r->current_term == 0) {
-        /* We cannot have promised any leader not to vote, so we may vote at
-         * once. Either such promises (leases) are turned off, or we have never
-         * had a leader. */
+        /* We may vote at once: either leases are off, or we have never had a
+         * leader. */
         return;
     }
     rule(out, LS_2);
-    /* We may have promised a leader not to vote, just before we restarted. To
-     * keep that promise, act as if we had just heard from a leader, and ignore
-     * RequestVote for a while. */
+    /* Act as if we had just heard from a leader, so that we ignore RequestVote
+     * for a while. */
     r->ticks_since_leader = 0;
     r->hold_ticks_left = r->settings.options.max_promise_ticks;
 }
@@ -130,19 +124,17 @@ void raft_check_quorum(struct raft *r, struct raft_effects *out)
     }
 }
 
-/* Returns the tick until which the leader can rely on a follower's promise not
- * to vote. The promise lasts promised_ticks on the follower's clock. The leader
- * is cautious in three ways:
- * - It counts from sent_tick, when it sent its request. The promise cannot have
- *   begun earlier.
- * - It relies on only 80% of the time. That is a safe margin if the two clocks'
- *   rates differ by less than 10%.
- * - It subtracts one tick, because its own tick count can be one tick
- *   behind. */
+/* Returns the tick until which the leader can be sure that a follower will not
+ * vote. The follower agreed to wait promised_ticks after receiving a request
+ * that the leader sent at sent_tick. */
 static raft_tick end_of_promise(raft_tick sent_tick, uint32_t promised_ticks)
 {
+    /* Rely on only 80% of the time, because the follower's clock may run faster
+     * than ours. This is safe if the rates differ by less than 10%. */
     const raft_tick counted_on = (raft_tick)promised_ticks * 8 / 10;
 
+    /* Subtract one tick, because our tick count can lag real time by that
+     * much. */
     return counted_on > 0 ? sent_tick + counted_on - 1 : 0;
 }
 
@@ -166,10 +158,9 @@ raft_tick raft_lease_left(const struct raft *r)
     if (!r->settings.options.lease || r->role != RAFT_LEADER ||
         !raft_own_term_is_committed(r) || r->timeout_now_sent ||
         r->transfer_to != RAFT_NO_SERVER) {
-        /* There is no lease, so reads must first confirm leadership. A lease
-         * requires a leader that has committed an entry in its own term. A
-         * leadership transfer rules out a lease, because the successor may be
-         * elected at any moment. */
+        /* In these cases, reads must confirm leadership with heartbeats. During
+         * a leadership transfer, for example, the successor may be elected at
+         * any moment. */
         return 0;
     }
     for (size_t slot = 0; slot < r->config.member_count; slot++) {

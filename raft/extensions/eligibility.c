@@ -3,25 +3,20 @@
  * eligibility.c - the cases in which a server must not start an election.
  *
  * In Figure 2, every election timeout starts an election. Here, a server
- * ignores the timeout in three cases:
- *
- * 1. It is not a voter.
- * 2. It has just restarted. Before the restart, it may have promised a leader
- *    not to vote for a while (check_quorum.c).
- * 3. PreVote is on, and the server is still writing its vote to disk. A new
- *    election would abort the one that is waiting for this vote. */
+ * ignores the timeout if it is not a voter. It may also do so just after a
+ * restart, or while saving a vote to disk. */
 #include "raft/internal.h"
 
 static bool is_eligible(const struct raft *r)
 {
     if (r->hold_ticks_left > 0) {
-        /* We have just restarted. Before that, we may have promised a leader
-         * not to vote for a while, even for ourselves (check_quorum.c). */
+        /* We have just restarted, so do not start an election yet. A leader may
+         * still be relying on us not to replace it (check_quorum.c). */
         return false;
     }
     if (raft_vote_is_being_persisted(r)) {
-        /* Our vote counts only once it is on disk, and may then decide the
-         * current election. Starting a new election would abort that one. */
+        /* Our vote is still being written to disk. Do not start a new election,
+         * because that vote may yet decide the current one. */
         return false;
     }
     return raft_may_campaign(r);

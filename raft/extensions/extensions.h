@@ -14,9 +14,9 @@
 
 /* ---- Functions for PreVote (prevote.c; dissertation 9.6) ----------------- */
 
-/* Returns true if PreVote is on and our vote in this term is still being
- * written to disk. Starting a new term now would abort an election that our
- * vote may yet decide. */
+/* Returns true while our vote in this term is still being written to disk.
+ * Callers then hold off new elections, so that the current one can finish.
+ * Always false if the PreVote option is off. */
 bool raft_vote_is_being_persisted(const struct raft *r);
 
 /* Asks the other voters whether they would vote for us in the next term, and
@@ -34,21 +34,17 @@ void raft_on_pre_vote_result(struct raft *r, const struct raft_message *m,
 
 /* ---- Functions that postpone an election (eligibility.c) ----------------- */
 
-/* Skips an election that this server must not start, for example because it is
- * not a voter. Skipping restarts the election timer and clears leader_id. Does
- * nothing until the election timer has expired. */
+/* If the election timer has expired but this server must not start an election,
+ * restarts the timer. Also forgets the leader, which has been silent for too
+ * long. */
 void raft_postpone_election_if_ineligible(struct raft *r,
                                           struct raft_effects *out);
 
-/* ---- Functions for CheckQuorum and leader leases (check_quorum.c) -------- */
+/* ---- Functions that track leader-follower contact (check_quorum.c) ------- */
 
-/* Advances the timers behind leader leases by `ticks`. A lease is a period in
- * which no other leader can be elected, because a majority has promised not to
- * vote.
- *
- *   - `now` tells a leader when its lease ends.
- *   - ticks_since_leader delays voting after a message from a leader.
- *   - hold_ticks_left delays voting after a restart. */
+/* Advances the leader's lease clock by `ticks`. Also advances the timers that
+ * keep a server from voting soon after a heartbeat or a restart. check_quorum.c
+ * explains leases. */
 void raft_lease_tick(struct raft *r, uint32_t ticks);
 
 /* On a leader, adds `ticks` to the time since each follower last replied. */
@@ -69,24 +65,21 @@ bool raft_hears_majority(const struct raft *r, bool counts_itself);
  * majority. */
 void raft_check_quorum(struct raft *r, struct raft_effects *out);
 
-/* Returns true if the leader should follow the request `sent` with an empty
- * heartbeat. A follower with a slow disk may answer the request late, but it
- * answers the heartbeat at once. The leader then knows that the follower is
- * alive.
- *
- * The result is true for every snapshot chunk. If CheckQuorum is on, it is also
- * true for entries that are being resent (is_retry). */
+/* Returns true if the leader should send an empty heartbeat in addition to the
+ * request it just sent. A slow disk can delay the reply to a snapshot chunk or
+ * to resent entries (is_retry). The heartbeat is answered at once, which shows
+ * that the follower is alive. */
 bool raft_needs_extra_heartbeat(const struct raft *r,
                                 const struct raft_message *sent, bool is_retry);
 
-/* Returns for how many ticks this server promises not to vote after it hears
- * from a leader. Such promises assure the leader that it cannot be replaced in
- * that time. Returns 0 if options.lease is off. */
+/* Returns the length, in ticks, of this follower's promise to the leader: "I
+ * will not help elect another leader for this long." Returns 0 if leader leases
+ * (check_quorum.c) are off. */
 uint32_t raft_promised_ticks(const struct raft *r);
 
-/* Records until when a follower has promised, in its AppendEntries reply, not
- * to vote. While a majority is bound by such promises, no other leader can be
- * elected. That period is the leader's lease. */
+/* In each AppendEntries reply, a follower promises not to vote for some time.
+ * This function records when that promise expires, so that the leader knows how
+ * long it cannot be replaced. */
 void raft_record_lease_promise(struct raft *r, size_t slot,
                                const struct raft_append_entries_result *result);
 
@@ -98,9 +91,9 @@ raft_tick raft_lease_left(const struct raft *r);
  * which no other leader can be elected. */
 bool raft_has_lease(const struct raft *r);
 
-/* Keeps this server from voting for a while after a restart. The server may
- * have promised a leader not to vote, and the restart must not break that
- * promise. Does nothing if options.lease is off. See rule LS_2 in rules.h. */
+/* Keeps this server from voting for a while after a restart, if leader leases
+ * are on (rule LS_2 in rules.h). A leader may still be serving reads on the
+ * assumption that we will not replace it. */
 void raft_hold_vote_after_restart(struct raft *r, struct raft_effects *out);
 
 /* ---- Functions for pipelining and flow control (progress.c) -------------- */
@@ -134,10 +127,7 @@ bool raft_progress_is_in_flight(const struct raft *r, size_t slot,
 
 /* Returns true if a follower's rejection of AppendEntries is out of date,
  * because the follower has since acknowledged the entry at prev_log_index.
- *
- * Always returns false if options.lease is off. Requests then carry no
- * timestamps, so a late rejection looks the same as one from a follower whose
- * disk has lost the entry. */
+ * Always false if options.lease is off. */
 bool raft_progress_confirmed_since(const struct raft *r, size_t slot,
                                    raft_index prev_log_index);
 
@@ -146,9 +136,8 @@ bool raft_progress_confirmed_since(const struct raft *r, size_t slot,
 void raft_progress_reset(struct raft *r, size_t slot);
 
 /* Records that a follower has replied, and so still accepts us as leader.
- * Returns false if the reply is invalid or outdated, and must be ignored. Pass
- * the reply's read_round and sent_tick, which the follower copied from our
- * request (see struct raft_append_entries). */
+ * Returns false if the reply is invalid or outdated, and must be ignored. The
+ * last two arguments come from the reply, and tell when we sent the request. */
 bool raft_record_reply(struct raft *r, size_t slot, uint64_t read_round,
                        raft_tick sent_tick);
 
@@ -160,12 +149,10 @@ bool raft_record_append_reply(struct raft *r, size_t slot,
                               const struct raft_append_entries_result *result,
                               struct raft_effects *out);
 
-/* Updates flow control after a follower has proven that its log matches ours up
- * to match_index. The leader may now send it requests without waiting for each
- * reply (pipelining).
+/* Records that a follower's log matches ours up to match_index. The leader may
+ * now send it requests without waiting for each reply.
  *
- * Call this before updating r->match_index[slot], because the function needs
- * the old value. */
+ * Call this before storing the new value in r->match_index. */
 void raft_progress_proven(struct raft *r, size_t slot, raft_index match_index);
 
 /* Returns true if a follower's disk has lost entries (rule LE_1 in rules.h).

@@ -10,12 +10,8 @@
  * The request is a RequestVote with pre_vote set. For example, a server in term
  * 5 sends term = 5 and asked_term = 6: "Would you vote for me in term 6?"
  *
- * Suppose that saving a vote to disk takes longer than the election timeout.
- * Then every election would time out before its votes arrive. Two rules let
- * such an election finish:
- *
- * - A server neither requests nor grants pre-votes while it is saving a vote.
- * - A candidate keeps counting late votes while it asks for pre-votes. */
+ * PreVote also helps elections finish on slow disks; see
+ * docs/differences.md. */
 #include "raft/internal.h"
 
 bool raft_vote_is_being_persisted(const struct raft *r)

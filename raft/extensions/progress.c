@@ -29,9 +29,9 @@ bool raft_record_reply(struct raft *r, size_t slot, uint64_t read_round,
         return false;
     }
     if (sent_tick < peer->valid_from) {
-        /* Ignore this old reply. Since sending the request, we have learned
-         * that the follower's disk lost entries. The reply might acknowledge
-         * entries that are now gone. */
+        /* This reply answers a request from before we detected data loss on the
+         * follower. Ignore it, because it may acknowledge entries that are now
+         * gone. */
         return false;
     }
     peer->ticks_silent = 0;
@@ -60,25 +60,21 @@ void raft_progress_proven(struct raft *r, size_t slot, raft_index match_index)
     }
 }
 
-/* Detects a follower whose disk has lost entries that it had acknowledged.
- * Figure 2 assumes that this never happens, but a faulty disk can lose writes
- * in a power failure.
+/* Returns true if a follower's faulty disk has lost entries, and then resets
+ * its match_index to 0.
  *
- * Suppose that a follower acknowledges entry 7. Afterwards we send a request
- * with prev_log_index 7, and the follower rejects it. Then entry 7 is lost, and
- * must not count toward a majority. So we reset the follower's match_index to
- * 0, and ignore its replies to all earlier requests.
- *
- * Replies can arrive out of order, so we use timestamps to check that the
- * request really was sent afterwards. The clock for these timestamps (r->now)
- * runs only if options.lease is on. Otherwise no loss is detected, and the
- * leader just lowers next_index, as in Figure 2. */
+ * Suppose that a follower acknowledges entry 7, but rejects a later request
+ * with prev_log_index 7. Then entry 7 is lost, and must not count toward a
+ * majority. */
 bool raft_progress_lost(struct raft *r, size_t slot,
                         const struct raft_append_entries_result *refusal,
                         struct raft_effects *out)
 {
     const bool was_confirmed = refusal->prev_log_index > 0 &&
                                refusal->prev_log_index <= r->match_index[slot];
+    /* Replies can be reordered, so check that we sent the rejected request
+     * after the acknowledgement arrived. Always false if options.lease is off,
+     * because the clock (r->now) then stays at 0. */
     const bool asked_later = refusal->sent_tick > r->peer[slot].proven_tick;
 
     if (!was_confirmed || !asked_later) {
@@ -86,6 +82,7 @@ bool raft_progress_lost(struct raft *r, size_t slot,
     }
     rule(out, LE_1);
     raft_progress_reset(r, slot);
+    /* Ignore the follower's replies to all requests sent so far. */
     r->peer[slot].valid_from = r->now + 1;
     return true;
 }
@@ -104,6 +101,8 @@ bool raft_record_append_reply(struct raft *r, size_t slot,
 bool raft_progress_confirmed_since(const struct raft *r, size_t slot,
                                    raft_index prev_log_index)
 {
+    /* Requests carry timestamps only if options.lease is on. Without them, we
+     * cannot tell that the rejection is older than the acknowledgement. */
     return r->settings.options.lease && prev_log_index <= r->match_index[slot];
 }
 
@@ -138,7 +137,7 @@ static bool window_has_room(const struct raft *r, size_t slot)
     const raft_index match = r->match_index[slot];
     const raft_index sent = r->next_index[slot] - 1;
 
-    /* The limits do not apply if no entries are in flight (sent <= match). */
+    /* There is always room if no entries are in flight (sent <= match). */
     return sent <= match || (sent - match < o->max_in_flight_entries &&
                              (o->max_in_flight_bytes == 0 ||
                               raft_log_bytes_between(&r->log, match, sent) <
@@ -190,12 +189,9 @@ bool raft_can_accept_proposal(const struct raft *r,
     uint64_t bytes =
         raft_log_bytes_between(&r->log, done, raft_log_last_index(&r->log));
 
-    /* Ignore max_uncommitted_bytes in two cases, where waiting would not help:
-     *
-     * 1. Nothing is pending (bytes == 0). A batch of commands that is larger
-     *    than the limit would otherwise be rejected forever.
-     * 2. The log has no entry from this term. The pending entries cannot be
-     *    committed until we append one (section 5.4.2). */
+    /* Always accept commands if the backlog is empty, or an oversized batch
+     * could never succeed. Also accept them if the log has no entry from this
+     * term. The backlog cannot be committed without one (section 5.4.2). */
     if (limit == 0 || bytes == 0 ||
         raft_log_last_term(&r->log) != r->current_term) {
         return true;

@@ -173,8 +173,8 @@ static void finish_change(struct server *server,
                           (int)(byte_count - REPLY_REASON_AT),
                           (const char *)bytes + REPLY_REASON_AT);
     }
-    /* Any other outcome, such as REQUEST_NOT_LEADER, means that the sender no
-     * longer leads. We keep the change, and resend it to the next leader. */
+    /* Any other outcome means that the server we asked is no longer the leader.
+     * Keep the change, so that it is sent to the next leader. */
 }
 
 static void handle_reply(struct server *server, const uint8_t *bytes,

@@ -37,10 +37,11 @@ struct forwarded_changes {
 
 struct server;
 
-/* Takes ownership of a membership request, in order to forward it to the
- * leader. Only a request that has a deadline and adds or removes exactly one
- * server can be forwarded. Returns false for any other request, or if too many
- * are already pending; the caller must then complete the request. */
+/* Takes ownership of a request to add or remove one server, for forwarding to
+ * the leader. The request must have a deadline.
+ *
+ * Returns false if the request is unsuitable or too many are pending. The
+ * caller then still has to answer the client. */
 bool forwarded_changes_submit(struct server *server, struct request *request);
 /* Sends waiting membership changes from this follower to the leader. Also
  * answers the clients whose changes have finished or timed out. Called once per

@@ -3,13 +3,11 @@
  * join.h - how a server with an empty data directory becomes a member of a
  * cluster.
  *
- * One of the initial servers (--peers) creates the cluster; bootstrap.c decides
- * which. That server first waits until all the others are reachable. It then
- * creates the cluster, and invites them by sending them the cluster id.
+ * The initial servers (--peers) first wait until they are all reachable. Then
+ * one of them creates the cluster and invites the rest (bootstrap.c).
  *
- * No cluster is created if any of the initial servers already belongs to one.
- * This keeps a server with a wiped data directory from starting a second
- * cluster.
+ * If any of them already has a cluster, no new one is created. Otherwise,
+ * wiping one server's disk could start a second cluster.
  *
  * All functions run on the event loop thread. */
 #ifndef NET_REPLICA_MEMBERSHIP_JOIN_H
@@ -25,17 +23,15 @@ struct server;
  * that loses its data and restarts with --bootstrap creates a new cluster. It
  * notices the mistake when members of its old cluster connect to it. */
 struct self_bootstrap {
-    /* The handshake of the last peer that connected to us, but expected a
-     * server with a different id. Such a peer suggests that we lost our data,
-     * including our old id, and really belong to its cluster. */
+    /* The handshake of the last peer that mistook us for another server. Used
+     * to tell the operator which peer that was. */
     struct net_hello expected_by;
     /* The last time that a peer connected to us while expecting a different
      * server id; 0 if that has never happened. */
     uint64_t expected_ns;
-    /* A server that has just created a cluster delays client requests until
-     * this time. It may really be a member of an older cluster that has lost
-     * its data. If so, the other members will connect during the delay and
-     * reveal the mistake. */
+    /* After creating a cluster, this server delays client requests until this
+     * time. If it already belonged to a cluster, the delay lets the old members
+     * contact it. */
     uint64_t grace_until_ns;
     bool warned;
 };
@@ -81,19 +77,13 @@ struct join {
     char rejection_reason[JOIN_REASON_BYTES];
 };
 
-/* Opens connections for a server that has no configuration to take addresses
- * from. It connects to the servers listed in --peers. It also connects back to
- * the members that have connected to it, so that it can reply to them. */
+/* Connects to the servers listed in --peers, and to any members that have
+ * contacted us. Used while this server has no cluster configuration yet. */
 void join_dial(struct server *server);
 
-/* Handles the handshake message (HELLO) of a newly connected peer. There are
- * three cases:
- * - The peer is a new member that does not know our cluster's id yet. We invite
- *   it to join.
- * - We are the new member, and have no configuration yet. We save the peer's
- *   address, so that we can connect back.
- * - The peer's cluster may have been restored from the same data as ours. We
- *   ask for details through hooks.probe_clone. */
+/* Handles the handshake of a newly connected peer. If the peer is a new member
+ * that lacks our cluster id, invites it to join. If we are the new member,
+ * saves the peer's address so that we can connect back. */
 void join_on_hello(struct server *server, const struct net_hello *hello);
 /* Records that the peer `by` has invited this server into its cluster. The next
  * join_poll() joins that cluster. The invitation is ignored if this server
@@ -101,11 +91,11 @@ void join_on_hello(struct server *server, const struct net_hello *hello);
  * list the peer. */
 void join_on_invite(struct server *server, const struct net_hello *by);
 
-/* Takes the next step toward creating or joining a cluster. Called once per
- * event loop iteration. Returns 0, or an exit code on failure.
+/* Takes the next step toward creating or joining a cluster. Returns 0, or an
+ * exit code on failure. Called once per event loop iteration.
  *
- * This function does not start Raft. Once the server has a cluster, the caller
- * must call server_start_node() whenever server->node is NULL. */
+ * After a cluster is created or joined, the caller must start Raft with
+ * server_start_node(). */
 int join_poll(struct server *server);
 
 /* ---- switch_cluster.c ---------------------------------------------------- */
@@ -127,18 +117,15 @@ int switch_cluster_poll(struct server *server);
 void bootstrap_wait_reason(const struct server *server, char *reason,
                            size_t bytes);
 
-/* Checks that the servers about to form a cluster have the same --peers list
- * and the same state machine. With different but overlapping lists, they could
- * create two clusters. Also sends them a checksum of our list.
+/* Checks that all initial servers have the same --peers list and state machine.
+ * Servers with different lists could create two clusters.
  *
- * Call this after bootstrap_wait_reason(), with the same `reason` buffer. Each
- * function writes there why the cluster cannot be created yet. Create it only
- * if `reason` is empty after both calls. */
+ * Writes to `reason` only if the cluster cannot be created yet. Call this after
+ * bootstrap_wait_reason(), which resets `reason`. */
 void bootstrap_check_peers(struct server *server, char *reason, size_t bytes);
 
-/* Returns true if the sender of `hello` is listed in --peers. The sender is
- * matched by its address, or by the id of the server that we reached at a
- * listed address. */
+/* Returns true if the sender of `hello` is one of the servers listed in
+ * --peers. A match on either its address or its server id is enough. */
 bool bootstrap_is_listed_peer(const struct server *server,
                               const struct net_hello *hello);
 
@@ -155,35 +142,27 @@ int bootstrap_alone(struct server *server);
  * has accepted no write. */
 bool self_bootstrap_is_empty(const struct server *server);
 
-/* Records that a member of another cluster connected to us, but expected a
- * server with a different id. The likely explanation is that we used to be that
- * server, and have lost our data. */
+/* Records that a member of another cluster mistook us for one of its peers. We
+ * probably were that peer, until we lost our data directory. */
 void self_bootstrap_on_expected(struct server *server,
                                 const struct net_hello *by);
 
-/* Returns true for about the first second of a new, empty single-server
- * cluster. Client requests must wait during that time.
- *
- * The new cluster may be a mistake: this server may belong to an older cluster,
- * but have lost its data. The wait gives the older cluster time to contact
- * us. */
+/* Returns true while client requests must wait, for about a second after this
+ * server creates an empty cluster. The wait gives us time to learn whether we
+ * already belong to another cluster (self_bootstrap.c). */
 bool self_bootstrap_in_grace_period(struct server *server);
 
-/* Returns true if this server must reject requests, and then writes advice for
- * the operator to `reason`.
- *
- * This happens when our cluster holds no data, and another cluster keeps
- * contacting us as if we were its member. We probably are that member, and
- * created a second cluster after losing our data. */
+/* Returns true if this server must reject requests because it seems to have
+ * created a second cluster by mistake (see self_bootstrap.c). In that case,
+ * writes advice for the operator to `reason`. */
 bool self_bootstrap_must_yield(const struct server *server, char *reason,
                                size_t bytes);
 
-/* Returns true if this server must reject requests, and then writes an
- * explanation to `reason`.
+/* Returns true if this server must reject requests, because another cluster
+ * should serve them. In that case, writes an explanation to `reason`.
  *
- * This happens when an operator has created a second cluster by accident.
- * Either the same data was restored twice, or a server lost its data and
- * bootstrapped again. */
+ * For example, restoring one backup on two machines creates two clusters, and
+ * only one may serve clients. */
 bool join_must_yield(const struct server *server, char *reason, size_t bytes);
 
 /* ---- not_ready.c --------------------------------------------------------- */
@@ -191,9 +170,8 @@ bool join_must_yield(const struct server *server, char *reason, size_t bytes);
 /* Logs what this server is waiting for before it can join a cluster, unless
  * `reason` is unchanged since the last call. */
 void not_ready_log_uninitialized(struct server *server, const char *reason);
-/* Writes to `reason` what this server needs in order to join a cluster. Used
- * for a new server that was started without --peers, and so waits to be
- * added. */
+/* Writes a message for the operator to `reason`, saying why this server has not
+ * joined a cluster yet. Used for servers started without --peers. */
 void not_ready_join_reason(const struct server *server, char *reason,
                            size_t bytes);
 
@@ -207,10 +185,10 @@ void not_ready_leaderless_reason(const struct server *server, char *reason,
 
 /* The buffer size for the reason that a member is disconnected. */
 enum { DOWN_REASON_BYTES = sizeof((struct net_peer_stats *)0)->reason };
-/* Reports our connection to each member. up[i] is true if member i is
- * connected, and encrypted[i] then tells whether the connection uses TLS. For a
- * disconnected member, down_reasons[i] says why. This server, `self`, always
- * counts as connected. */
+/* Fills three arrays with the state of the network link to each member:
+ * - up[i]: whether member i is connected. Always true for our own id, `self`.
+ * - encrypted[i]: whether the link uses TLS.
+ * - down_reasons[i]: why the link is down, if it is. */
 void not_ready_member_links(const struct server *server, raft_server_id self,
                             bool up[], bool encrypted[],
                             char (*down_reasons)[DOWN_REASON_BYTES]);

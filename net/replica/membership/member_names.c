@@ -14,7 +14,7 @@ static bool is_self(const struct server *server, raft_server_id id)
     return id == storage_identity(server->storage)->server_id;
 }
 
-/* ---- Checking that no member is too old to support display names --------- */
+/* ---- Functions that decide whether member names may be stored ------------ */
 
 static bool has_names(const struct raft_member *members, size_t count)
 {
@@ -42,12 +42,11 @@ static bool all_read_names(const struct server *server,
     return true;
 }
 
-/* Returns true if the members' display names may be stored in the new
- * configuration. Older releases of this software cannot decode names. So the
- * current members (`now`) and the new ones (`members`) must all run a recent
- * release.
+/* Returns true if member names may be stored in the new configuration. Old
+ * versions of this software cannot decode names.
  *
- * The check is skipped if either list already contains a name. */
+ * Names are allowed if they are already in use. Otherwise, every current and
+ * new member must run a version that supports them. */
 static bool may_have_names(const struct server *server,
                            const struct raft_config *now,
                            const struct raft_member *members, size_t count)
@@ -67,9 +66,8 @@ bool member_names_supported(const struct server *server,
 
 /* ---- Finding each member's name ------------------------------------------ */
 
-/* Returns the display name of server `id`, or "" if it has none. A server's
- * name defaults to its address. That default does not count as a name, because
- * the address can change. */
+/* Returns the display name of server `id`, or "" if it has none. Also returns
+ * "" if the name is just the server's address, because addresses can change. */
 const char *member_names_announced(const struct server *server,
                                    raft_server_id id)
 {

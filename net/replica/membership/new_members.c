@@ -1,13 +1,10 @@
 /* SPDX-License-Identifier: MIT
  *
- * new_members.c - learns the ids of the servers that a membership change adds.
+ * new_members.c - contacts the servers that a membership change adds.
  *
- * The operator gives their addresses. The leader connects to each server and
- * reads its id from the handshake. The change fails if a server does not
- * respond or has an unexpected id.
- *
- * A new server that was started with --bootstrap already forms a cluster by
- * itself. Once all ids are known, the leader asks it to join ours instead. */
+ * The operator gives only their addresses, so the leader connects to each
+ * server to learn its id. The change fails if a server does not respond or has
+ * an unexpected id. */
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -15,19 +12,19 @@
 #include "net/replica/server.h"
 #include "raft/base/numbers.h"
 
-/* Timeouts for adding a server, chosen to fit within the client's 10 s timeout.
- * - DIAL_S is the time for the new server to answer our connection. It is
- *   shortened if the request had to wait for earlier membership changes.
- * - MIN_DIAL_MS is the minimum to which DIAL_S can be shortened.
- * - SWITCH_S is the time for the new server to leave its own cluster, if
- *   any. */
+/* Timeouts for adding a server, chosen to fit within the client's 10 s
+ * timeout. */
 enum {
+    /* The longest that we wait for a new server to answer our connection. */
     DIAL_S = 6,
+    /* A new server may be running its own single-server cluster. It gets this
+     * long to leave that cluster and join ours. */
     SWITCH_S = 3,
+    /* The least time that a new server gets to answer, even if the client is
+     * about to time out. */
     MIN_DIAL_MS = 200,
-    /* The minimum time allowed for reconnecting to a member that turns out to
-     * have a new id. new_members_deadline_ns is extended if less time
-     * remains. */
+    /* A member whose disk was wiped comes back with a new id. We allow at least
+     * this long to reconnect to it. */
     REPLACEMENT_MS = 1000
 };
 
@@ -208,10 +205,9 @@ static void drop(struct changes *c, size_t i)
             following * sizeof c->maybe_replaced[0]);
 }
 
-/* Handles a server, `id`, that appears twice in the new configuration under
- * different addresses. Removes the duplicate at position `i`. The server keeps
- * its other address if that still works, and otherwise gets the duplicate's
- * address. */
+/* Removes entry `i` from the new configuration, because server `id` is also
+ * listed under another address. If that other address is unreachable or
+ * outdated, the address from entry `i` replaces it. */
 static void merge_duplicate(struct server *server, size_t i, raft_server_id id)
 {
     struct changes *c = &server->changes;
@@ -361,16 +357,14 @@ static enum new_members_state identify_all(struct server *server, uint64_t now,
 
 /* ---- Asking a new server to leave its own cluster and join ours ---------- */
 
-/* Asks each new server that runs as a cluster of its own to join our cluster
- * instead.
- *
- * Another leader could ask the same of us. If we agreed, the new servers would
- * be left without a leader. So first record on disk that we stay in this
- * cluster for good. */
+/* Asks each new server that runs its own single-server cluster to leave it and
+ * join ours. */
 static void ask_to_switch(struct server *server)
 {
     struct changes *c = &server->changes;
 
+    /* First make our own cluster permanent. Otherwise we could move to another
+     * cluster ourselves, and leave the new servers without a leader. */
     server_finalize_cluster_id(server);
     c->switch_requested = true;
     c->new_members_deadline_ns = net_clock_ns() + SWITCH_S * NS_PER_S;
@@ -427,10 +421,9 @@ enum new_members_state new_members_poll(struct server *server, char *reason,
 
 /* ---- Explaining why a membership change failed --------------------------- */
 
-/* Called after a membership change has failed, to find out whether a new server
- * refused to join. A server that joins sends a new handshake with our cluster
- * id. By now, every connected server has had time to do so, so a missing
- * handshake counts as a refusal. */
+/* Writes to `reason` why adding servers failed. Returns true if a new server
+ * refused to join, meaning that it was reachable but never accepted our
+ * invitation. */
 bool new_members_declined(const struct server *server, char *reason,
                           size_t bytes)
 {

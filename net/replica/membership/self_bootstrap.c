@@ -4,20 +4,20 @@
  *
  * Suppose that a server loses its data, and restarts with its usual --bootstrap
  * flag. It creates a second, empty cluster. But the members of its old cluster
- * keep connecting to it. The server rejects all requests for as long as they
- * do.
- *
- * A cluster that already holds data keeps serving, and only logs a warning. */
+ * keep connecting to it, which reveals the mistake. The server then rejects all
+ * requests. */
 #include <stdio.h>
 
 #include "net/replica/server.h"
 
-/* A new cluster is probably a mistake if another cluster keeps contacting this
- * server as one of its members. Members try to reconnect every second.
- * - GRACE_MS is how long a new cluster delays requests, to wait for such a
- *   contact.
- * - EXPECTED_FOR_MS is how long it rejects requests after each such contact. */
-enum { GRACE_MS = 1100, EXPECTED_FOR_MS = 5000 };
+enum {
+    /* How long a server delays requests after creating a cluster, in case
+     * members of its old cluster contact it. They try every second. */
+    GRACE_MS = 1100,
+    /* How long a server rejects requests after a member of its old cluster
+     * contacts it. */
+    EXPECTED_FOR_MS = 5000
+};
 
 bool self_bootstrap_is_empty(const struct server *server)
 {
@@ -45,6 +45,8 @@ bool self_bootstrap_must_yield(const struct server *server, char *reason,
     const struct self_bootstrap *self_bootstrap = &server->join.self_bootstrap;
     const char *const join = server->options->join;
 
+    /* Only an empty cluster stops serving. A cluster that holds data carries
+     * on. */
     if (!self_bootstrap_is_empty(server) || self_bootstrap->expected_ns == 0 ||
         net_clock_ns() - self_bootstrap->expected_ns >
             EXPECTED_FOR_MS * NS_PER_MS) {

@@ -17,16 +17,13 @@ void switch_cluster_on_request(struct server *server,
     server->join.switch_requested_by = *by;
 }
 
-/* Tells the peer `by` that this server will not join the peer's cluster.
- *
- * Prints at most one message per second about refusals, so that peers cannot
- * flood our output. If the same cluster keeps asking, only the first refusal is
- * printed. */
+/* Refuses a peer's request that we join its cluster, and logs the refusal. */
 static void decline(struct server *server, const struct net_hello *by)
 {
     const uint64_t now_ns = net_clock_ns();
     struct join *const join = &server->join;
     const bool asks_again = by->cluster_id == join->declined_cluster;
+    /* Rate-limit the log message, so that peers cannot flood our output. */
     const uint64_t quiet_ns = (asks_again ? 60 : 1) * NS_PER_S;
     const bool is_quiet =
         join->declined_ns != 0 && now_ns - join->declined_ns < quiet_ns;
@@ -55,8 +52,8 @@ static int discard_old_cluster(struct server *server, uint64_t into)
 {
     struct storage_error error;
 
-    /* No write can be in flight. This server is leaving its cluster, which it
-     * does only if it has never accepted a write. */
+    /* No write can be in flight, because a server switches clusters only before
+     * its first write. */
     raft_assert(server->pending.count == 0);
     reads_complete_all(server, REQUEST_NOT_LEADER);
     writes_complete_all(server, REQUEST_NOT_LEADER);
@@ -126,10 +123,10 @@ static int switch_to(struct server *server, const struct net_hello *by)
     return 0;
 }
 
-/* Returns true if this server may discard its own cluster and join the cluster
- * `cluster_id`. No data may be lost that way, so two conditions must hold:
- * - Our cluster has never accepted a write or added a member.
- * - Our cluster is empty, or both clusters were restored from the same data. */
+/* Returns true if this server can erase its data and join the cluster
+ * `cluster_id` without losing anything. It must never have accepted a write or
+ * added a member. If it was restored from a backup, the other cluster must come
+ * from the same data. */
 static bool may_switch_to(const struct server *server, uint64_t cluster_id)
 {
     const struct storage_identity *const identity =
@@ -148,9 +145,8 @@ int switch_cluster_poll(struct server *server)
         return 0;
     }
     server->join.switch_requested_by = (struct net_hello){0};
-    /* A peer has asked us to discard our cluster and join its own. Refuse if
-     * that could lose data, or if we are in the middle of a membership
-     * change. */
+    /* A peer wants us to join its cluster, which means erasing our log. Refuse
+     * if that could lose data, or if a membership change is in progress. */
     if (server->node == NULL || server->changes.request != NULL ||
         !may_switch_to(server, by.cluster_id)) {
         decline(server, &by);

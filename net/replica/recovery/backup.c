@@ -51,11 +51,11 @@ int recovery_load_backup(const char *path,
     return 0;
 }
 
-/* Initializes the data directory as a new cluster that holds the state
- * machine's current state. Returns 0, or -1 with *error set.
+/* Creates a new cluster in the data directory, from a backup that is already
+ * loaded into `machine`. Returns 0, or -1 with *error set.
  *
- * The parameter `of` is both input and output. The caller passes the backup's
- * metadata, and gets back the metadata of the new cluster's first snapshot. */
+ * On entry, *of describes the backup. On return, it describes the new cluster's
+ * first snapshot. */
 static int bootstrap(struct storage *s, const struct recovery_machine *machine,
                      const char *address, struct raft_snapshot *of,
                      struct storage_error *error)

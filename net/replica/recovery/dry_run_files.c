@@ -60,21 +60,20 @@ static int dry_list(void *self, int directory,
     return real_of(self)->list(real_of(self)->self, directory, each, context);
 }
 
-/* Replaces open() in a dry run, where nothing on disk may change. Every file is
- * opened read-only.
- *
- * A caller that wants to create a file still needs a valid descriptor, although
- * its writes are ignored. So we open the existing file "lock" instead. If there
- * is no such file, we open the directory itself. */
+/* Replaces open() in a dry run. Opens files read-only, and never creates
+ * one. */
 static int dry_open(void *self, int directory, const char *name, int flags)
 {
     const struct file_ops *const real = real_of(self);
     const bool is_new = (flags & O_EXCL) != 0;
+    /* A caller that creates a file still needs a valid descriptor. Any file
+     * will do, so use the data directory's lock file. */
     const int handle =
         real->open(real->self, directory, is_new ? "lock" : name, O_RDONLY);
 
     if (handle < 0 && errno == ENOENT &&
         (is_new || strcmp(name, "lock") == 0)) {
+        /* There is no lock file, so use the directory itself. */
         return real->open(real->self, directory, ".", O_RDONLY);
     }
     return handle;

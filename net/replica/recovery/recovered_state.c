@@ -4,9 +4,8 @@
  * data directory holds. It follows the same rules as a starting server. */
 #include "net/replica/recovery/recovered_state.h"
 
-/* Returns true if the log holds the snapshot's last entry, or starts right
- * after that entry. Any other log is discarded when a server starts (see
- * raft_start_with_snapshot()). */
+/* Returns true if the log contains the snapshot's last entry, or starts right
+ * after it. If not, a starting server would discard the log. */
 static bool holds_last_of(const struct raft_slice *log,
                           const struct raft_snapshot *snapshot)
 {
@@ -30,8 +29,8 @@ static raft_index read_config(const struct raft_slice *log,
         const raft_index index = log->first_index + i - 1;
 
         if (index <= recovered_state->snapshot_index) {
-            /* Stop searching. The remaining entries are part of the snapshot,
-             * and we already have the snapshot's configuration. */
+            /* The log has no configuration newer than the snapshot, so keep the
+             * snapshot's configuration. */
             break;
         }
         if (entry->type == RAFT_ENTRY_CONFIG) {

@@ -41,8 +41,9 @@ raft_index recovered_state_read(const struct raft_start *start,
 bool recovered_state_is_sole_voter(
     const struct recovered_state *recovered_state);
 
-/* Returns false if a server can already run alone on this data directory, as
- * the only voter. Returns true if recovery must first rewrite the data. */
+/* Returns true if this data directory must be converted before its server can
+ * run as a single-server cluster. That is so if it lists other voters, is
+ * corrupt, or is only half converted. */
 bool recovered_state_needs_recovery(
     const struct recovered_state *recovered_state);
 

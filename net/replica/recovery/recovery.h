@@ -29,10 +29,9 @@ struct recovery_machine {
      * entry. That happens if the data directory was written by a different
      * application, or by a newer version. */
     bool (*can_apply)(const struct raft_entry *entry);
-    /* Optional. Tells the state machine the log index of a recovered cluster's
-     * first snapshot, just before the snapshot is saved. `index` is higher than
-     * every index in the old log. `held` is the copy of the state that will be
-     * saved. */
+    /* Optional. Restoring data into a new cluster makes the log jump ahead to
+     * `index`. This callback can update any log indexes stored in `held`, the
+     * state that is about to be saved. */
     void (*rebase)(void *held, raft_index index);
 };
 
@@ -48,9 +47,8 @@ struct recovery_directory {
  * file stays readable even if a newer snapshot replaces it. On failure, returns
  * NULL and fills in *error.
  *
- * Any thread may call this, but server_finalize_cluster_id() must have run
- * first. Otherwise the server could join another cluster, and close its storage
- * during the call. */
+ * Any thread may call this, but only after server_finalize_cluster_id(). Before
+ * that, the server may close its storage at any time. */
 struct snapshot_file_reader *recovery_open_backup(struct server *server,
                                                   struct storage_error *error);
 

@@ -3,10 +3,8 @@
  * seed_snapshot.c - writes the first snapshot of a cluster that is recovered
  * from an old cluster's data.
  *
- * The new log starts at a very high index, so that no old index is reused.
- * Suppose that a client saw entry 100, but the recovered data ends at 90. If a
- * different write became entry 100, the client's compare-and-set on that index
- * could wrongly succeed. */
+ * The new log starts above every old index. Clients use log indexes as version
+ * numbers, so a reused index could make a changed value look unchanged. */
 #include "net/replica/recovery/seed_snapshot.h"
 
 #include <stdio.h>
@@ -57,9 +55,8 @@ static bool save_state(const struct recovery_machine *machine, raft_index index,
     const struct server_machine *m = &machine->machine;
     void *held = m->hold(m->self);
 
-    /* The state machine's callbacks give no reason when they fail, so set an
-     * error for them in advance. A failed file write overwrites it with a more
-     * specific one. */
+    /* Set a default error, because the state machine's callbacks give no reason
+     * when they fail. */
     *writing->error = (struct storage_error){
         .problem = STORAGE_ENOMEM,
         .text = "out of memory, or the state machine's save() failed"};

@@ -10,23 +10,20 @@
 
 #include "net/replica/recovery/recovery.h"
 
-/* Chooses the first log index for a cluster that is rebuilt from an old
- * cluster's data. No old index may be reused, so it picks a huge number: the
- * current time in microseconds.
+/* Sets *index to the first log index for a recovered cluster: the current time
+ * in microseconds. This must exceed `last`, the old log's last index, because
+ * clients may remember old indexes.
  *
- * Returns 0, or -1 with *error set if that number does not exceed `last`, the
- * old log's last index. */
+ * Returns 0, or -1 with *error set if the time is too low. */
 int seed_snapshot_choose_index(raft_index last, raft_index *index,
                                struct storage_error *error);
 
-/* Writes a recovered cluster's first snapshot. It holds the state machine's
- * state, and lists this server as the only member. Returns 0, or -1 with *error
- * set.
+/* Saves the state machine as a recovered cluster's first snapshot, with this
+ * server as the only member. Returns 0, or -1 with *error set.
  *
- * The parameter `of` receives the new snapshot's metadata. The caller must
- * first set two of its fields:
- * - last_index: the old log's last index.
- * - last_term: the value to store as the snapshot's lastIncludedTerm. */
+ * Before the call, set of->last_index to the old log's last index, and
+ * of->last_term to the new snapshot's term. Afterwards, *of describes the new
+ * snapshot. */
 int seed_snapshot_write(struct storage *s,
                         const struct recovery_machine *machine,
                         const char *address, struct raft_snapshot *of,

@@ -61,10 +61,9 @@ static int read_loaded(const struct survivor *survivor)
     return fail(survivor, EXIT_CORRUPT, reason);
 }
 
-/* Begins turning a surviving server's data into a new cluster. Stores
- * `cluster_id` in the data directory, and loads the log and snapshot. Also
- * marks the directory as unfinished, so that no server starts on half-converted
- * data. */
+/* Stores a new cluster id in the data directory, and loads the log and
+ * snapshot. Also marks the directory as unfinished, so that no server starts on
+ * it until recovery is complete. */
 static int begin_and_load(struct survivor *survivor, uint64_t cluster_id)
 {
     struct storage *s = survivor->storage;
@@ -84,9 +83,8 @@ static int load(struct survivor *survivor)
     if (storage_load(survivor->storage, &survivor->start, error) == 0) {
         return read_loaded(survivor);
     }
-    /* STORAGE_EIO without an errno means that an earlier recovery of this
-     * directory was interrupted. Resume that recovery, with the cluster id that
-     * it chose. */
+    /* storage_load() returns this error if an earlier attempt to recover the
+     * directory was interrupted. Continue that attempt. */
     if (error->problem == STORAGE_EIO && error->errno_value == 0) {
         survivor->state->is_unfinished = true;
         return begin_and_load(survivor, survivor->state->identity.cluster_id);
@@ -221,9 +219,9 @@ static int create_cluster(struct survivor *survivor,
                           const char *address)
 {
     const struct recovered_state *state = survivor->state;
-    /* Derive the new cluster's id from the old one. If an operator recovers two
-     * servers of the same cluster, their related ids reveal the duplicate. When
-     * resuming an interrupted recovery, keep the id that it chose. */
+    /* Derive the new cluster id from the old one, unless an interrupted attempt
+     * already did. Two clusters recovered from the same original can then
+     * recognize each other by their ids. */
     const uint64_t cluster_id = state->is_unfinished
                                     ? state->identity.cluster_id
                                     : clone_id_new(state->identity.cluster_id);

@@ -20,13 +20,11 @@ static bool can_queue_chunk(const struct server *server)
            MAX_QUEUED_BYTES;
 }
 
-/* Returns a fake chunk, built in *rest, that claims to hold the whole remainder
- * of the snapshot.
+/* Cuts short the transfer of a snapshot that we have failed to store.
  *
- * Used after we have failed to store a snapshot, when receiving more of it
- * would be wasted work. The Raft core acknowledges the fake chunk, so the
- * leader stops sending. Nothing is installed, and snapshots_retry_poll() later
- * makes the leader start again. */
+ * Builds and returns *rest, a fake chunk that claims to hold all remaining
+ * bytes. Raft acknowledges those bytes, so the leader stops sending. The fake
+ * chunk never reaches the disk. */
 static const struct raft_message *
 claim_remaining_bytes(const struct raft_message *message,
                       struct raft_message *rest)
@@ -68,12 +66,9 @@ void snapshots_store(void *self, const struct raft_install_snapshot *chunk)
     const struct snapshot_id id = snapshot_id_of_chunk(chunk);
 
     if (snapshot_retry_waits_for(&s->retry, &id)) {
-        /* Discard the chunk, because storing this snapshot has failed and the
-         * retry is not due yet.
-         *
-         * Do not read the chunk's data here. It may be a fake chunk from
-         * claim_remaining_bytes(), whose byte_count is larger than its
-         * buffer. */
+        /* Storing this snapshot has already failed, so discard the chunk. Do
+         * not read its data: in this state, byte_count may exceed the buffer
+         * (see claim_remaining_bytes()). */
         return;
     }
     if (chunk->offset == 0) {
@@ -114,9 +109,7 @@ void snapshots_on_store_failed(struct server *server,
 }
 
 /* Returns true if the leader has changed since this server last received a
- * snapshot chunk. After a failed transfer, we then ask for a snapshot again at
- * once. The old leader's snapshot may have been corrupt, and the new leader has
- * its own. */
+ * snapshot chunk. */
 static bool leader_has_changed(const struct server *server)
 {
     struct raft_status status;
@@ -131,6 +124,8 @@ void snapshots_retry_poll(struct server *server)
     struct snapshot_retry *retry = &server->snapshots.retry;
 
     if (retry->waits && leader_has_changed(server)) {
+        /* Retry the failed transfer at once. The old leader's snapshot may have
+         * been corrupt, and the new leader has its own. */
         retry->until_ns = 0;
     }
     if (snapshot_retry_is_due(retry, net_clock_ns())) {
@@ -145,9 +140,9 @@ void snapshots_on_stored(struct server *server,
 {
     struct snapshots *s = &server->snapshots;
 
-    /* This snapshot was stored successfully, so reset the retry backoff. The
-     * exception is when a retry is scheduled: a later transfer has then failed,
-     * and still needs it. */
+    /* The snapshot was stored, so reset the retry backoff. Skip the reset if
+     * another transfer has failed in the meantime and is waiting to be
+     * retried. */
     if (!s->retry.waits) {
         s->retry = (struct snapshot_retry){0};
     }

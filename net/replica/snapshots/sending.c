@@ -2,9 +2,8 @@
  *
  * sending.c - sends the newest snapshot to followers, chunk by chunk.
  *
- * If a follower receives the whole snapshot and then needs it again, the
- * leader's file may be corrupt. When that happens, the leader verifies the
- * file, and replaces it if necessary. */
+ * If a follower fails to install the snapshot, the leader checks its own
+ * snapshot file for corruption. */
 #include "net/replica/server.h"
 
 /* Returns the record that tracks sending a snapshot to the follower `to`,

@@ -35,8 +35,9 @@ enum snapshot_result_type {
 
 struct snapshot_result {
     enum snapshot_result_type type;
-    /* The metadata of the snapshot that was taken or stored. For
-     * SNAPSHOT_NOT_STORED, it is the metadata that the leader sent. */
+    /* The metadata of the snapshot that this server wrote or received. If a
+     * received snapshot could not be saved, this holds the metadata that the
+     * leader sent. */
     struct raft_snapshot snapshot;
     /* For SNAPSHOT_STORED: the state that was loaded from the snapshot. The
      * code that collects this result must install or discard it. */

@@ -23,8 +23,8 @@ enum {
 /* An operator's request for a snapshot. */
 struct snapshot_request {
     struct request *request;
-    /* The last applied index when the operator asked for a snapshot. The
-     * request succeeds once a snapshot includes this index. */
+    /* The request succeeds once a snapshot includes this index. It is the value
+     * that lastApplied had when the request arrived. */
     raft_index wanted;
 };
 
@@ -35,8 +35,8 @@ struct snapshots_peer {
     struct snapshot_id of;
     /* True once the follower has acknowledged every byte of the snapshot. */
     bool has_all;
-    /* A follower that fails to install a snapshot needs it sent again, and we
-     * log a warning. This backoff limits how often that warning repeats. */
+    /* Rate-limits the leader's warning that this follower needs the same
+     * snapshot again. */
     struct snapshot_retry again;
 };
 
@@ -47,11 +47,11 @@ struct snapshots {
      * fails, and while the disk quota is exceeded. */
     uint64_t retry_ns;
     uint64_t file_bytes; /* size of the newest snapshot file */
-    /* These two fields measure how much the log has grown since a snapshot.
-     * Each is the total number of bytes written to the log when a snapshot
-     * began. The first is for the newest finished snapshot, and the second for
-     * the one in progress. */
+    /* The total bytes written to the log when the newest finished snapshot
+     * began. Log growth is measured from here. */
     uint64_t wal_bytes_at_newest;
+    /* The total bytes written to the log when the snapshot in progress
+     * began. */
     uint64_t wal_bytes_at_pending;
     /* The snapshot file being sent to followers; NULL if none. */
     struct snapshot_file_reader *reader;
@@ -69,9 +69,8 @@ struct snapshots {
     /* A failed read of the snapshot file triggers a check of the whole file for
      * corruption. This backoff limits how often that check runs. */
     struct snapshot_retry recheck;
-    /* The earliest time to try again after failing to replace a corrupt
-     * snapshot file. Ignored once newer entries have been applied, because we
-     * then take a newer snapshot instead. */
+    /* If rewriting a corrupt snapshot file fails, the next rewrite waits until
+     * this time. */
     uint64_t rewrite_ns;
     /* The lastIncludedIndex of a snapshot whose file was found to be corrupt; 0
      * if none. It may refer to an old snapshot, so compare it with the newest
@@ -107,8 +106,8 @@ void snapshots_complete_requests(struct server *server,
                                  enum request_outcome outcome,
                                  const char *reason);
 
-/* Starts a snapshot if one is due or an operator has requested one. Also
- * answers waiting operators once a recent enough snapshot exists. */
+/* Starts a snapshot if one is due or was requested. Also completes each
+ * snapshot request that the newest snapshot satisfies. */
 void snapshots_taking_poll(struct server *server);
 /* Tells Raft that the snapshot this server took is safely on disk, so that it
  * can discard the log entries that the snapshot covers. */
@@ -122,15 +121,11 @@ uint64_t snapshots_wal_bytes_written(const struct server *server);
 
 /* ---- receiving.c -------------------------------------------------------- */
 
-/* Filters an incoming InstallSnapshot message, and returns the message to pass
- * to the Raft core. Normally that is `message` itself.
- *
- * Returns NULL if too much data is queued for the disk. The caller drops the
- * chunk, and the leader resends it.
- *
- * If we have already failed to store this snapshot, its remaining chunks are
- * useless. To stop the leader from sending them, this function returns a fake
- * final chunk, built in *rest. The transfer is retried later. */
+/* Checks an incoming InstallSnapshot message, and returns what to pass to Raft:
+ * - Normally, `message` itself.
+ * - NULL if the disk is too far behind. The leader will resend the chunk.
+ * - A substitute, built in *rest, if storing this snapshot has already failed.
+ *   Raft's reply to it tells the leader that we need no more chunks. */
 const struct raft_message *
 snapshots_filter_chunk(const struct server *server,
                        const struct raft_message *message,
@@ -149,8 +144,8 @@ void snapshots_on_stored(struct server *server,
 /* Logs a failure to store the leader's snapshot, and schedules a retry. */
 void snapshots_on_store_failed(struct server *server,
                                const struct snapshot_id *id, const char *error);
-/* Makes the leader resend a snapshot that we failed to store, once the backoff
- * has expired. The Raft core is not told of the failure until then. Called once
+/* Restarts a failed snapshot transfer after a delay. It reports the failure to
+ * Raft, whose replies then make the leader send the snapshot again. Called once
  * per event loop iteration. */
 void snapshots_retry_poll(struct server *server);
 

@@ -11,13 +11,9 @@ enum {
      * The delay is long, because the cause of the failure is unlikely to go
      * away soon. */
     REWRITE_S = 60,
-    /* Limits how long a new snapshot is postponed while the last one is being
-     * sent to a follower. We stop waiting once the bytes added to the log
-     * exceed:
-     *
-     *     SEND_GROWTH_FACTOR * (snapshot_log_bytes + last snapshot's size)
-     *
-     * snapshot_log_bytes is the setting for how often to take snapshots. */
+    /* A new snapshot is postponed while the last one is being sent to a
+     * follower. This factor limits how much the log may grow in the meantime;
+     * see is_due(). */
     SEND_GROWTH_FACTOR = 4
 };
 
@@ -56,9 +52,8 @@ static void start_snapshot(struct server *server)
     if (rewrite && !is_corrupt(server)) {
         return;
     }
-    /* While the disk quota is exceeded, a snapshot can be due all the time,
-     * because it would let us delete old log entries. Pause between snapshots,
-     * or we would take them nonstop. */
+    /* A server that is over its disk quota takes snapshots to free log space.
+     * Pause between them, or it might take them nonstop. */
     if (server->disk_space.is_over_quota) {
         s->retry_ns = net_clock_ns() + RETRY_S * NS_PER_S;
     }
@@ -93,9 +88,9 @@ void snapshots_submit(struct server *server, struct request *request)
         return;
     }
     if (request_params_of(request)->is_backup || clones_is_restored(server)) {
-        /* This snapshot may be used as a backup, so it must not disappear. A
-         * server that is alone in a new cluster may still delete its data to
-         * join another cluster. Forbid that from now on. */
+        /* This snapshot may serve as a backup, so it must not be erased.
+         * Joining another cluster would erase it, so make our current cluster
+         * permanent. */
         server_finalize_cluster_id(server);
     }
     raft_node_status(server->node, &status);
@@ -156,14 +151,9 @@ static bool is_wanted(const struct server *server)
            server->hooks.wants_snapshot(server->hooks.self);
 }
 
-/* Returns true if it is time to take a snapshot. There are three reasons:
- * - The log has grown by max(snapshot_log_bytes, the last snapshot's size). A
- *   large state is thus saved less often.
- * - Disk space is low, or the application asks for a snapshot.
- * - The last snapshot's file is corrupt.
- *
- * The first two normally wait while a snapshot is being sent to a follower,
- * because a new snapshot would restart that transfer. */
+/* Returns true if it is time to take a snapshot. The usual reason is that the
+ * log has grown enough. Other reasons are low disk space, a request from the
+ * application, and a corrupt snapshot file. */
 static bool is_due(struct server *server)
 {
     const struct snapshots *s = &server->snapshots;
@@ -180,11 +170,15 @@ static bool is_due(struct server *server)
         return status.last_applied > s->corrupt_index ||
                net_clock_ns() >= s->rewrite_ns;
     }
+    /* The log must also grow by the size of the last snapshot, so that a large
+     * state is saved less often. */
     if ((grown < min_growth || grown < s->file_bytes) &&
         !disk_space_wants_snapshot(server, grown) && !is_wanted(server)) {
         return false;
     }
     raft_node_status(server->node, &status);
+    /* A new snapshot would restart any transfer to a follower. Wait for the
+     * transfer, unless the log has grown far too large. */
     return !status.sending_snapshot ||
            grown > SEND_GROWTH_FACTOR * (min_growth + s->file_bytes);
 }

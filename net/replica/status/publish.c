@@ -10,12 +10,11 @@
 
 #include "net/replica/server.h"
 
-/* Records how far a starting server must catch up before it is ready for
- * clients. The target is the leaderCommit in the leader's AppendEntries. If
- * that is still 0, a later message sets the target.
+/* Records the leader's commit index. A starting server must apply the log up to
+ * that index before it is ready for clients.
  *
- * Our own commitIndex would be too low a target, because it never exceeds the
- * end of our log (Figure 2, AppendEntries step 5; rule Fig2:AE.5). */
+ * Our own commitIndex could be too low, because it never exceeds the end of our
+ * log (Figure 2, AppendEntries step 5; rule Fig2:AE.5). */
 void status_on_append_entries(struct server *server,
                               const struct raft_message *message)
 {
@@ -99,10 +98,9 @@ static bool may_be_missing_data(const struct server *server)
              join_must_yield(server, reason, sizeof reason)));
 }
 
-/* Returns true if the members' names and addresses in server.status are still
- * current. They become stale when a peer connects, or when the configuration or
- * the leader changes. If the result is false, the caller must refresh them,
- * because the next call assumes that this was done. */
+/* Returns true if the member names and addresses in server->status are up to
+ * date. Each change is reported only once, so the caller must refresh them
+ * whenever this returns false. */
 static bool are_names_current(struct server *server)
 {
     struct last_reported *last_reported = &server->last_reported;

@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: MIT
  *
- * status.h - reports a server's state, both as a published status and in the
- * diagnostic log.
+ * status.h - reports a server's state to other threads, and logs changes to
+ * that state.
  *
- * All functions run on the event loop thread.
- */
+ * All functions run on the event loop thread. */
 #ifndef NET_REPLICA_STATUS_STATUS_H
 #define NET_REPLICA_STATUS_STATUS_H
 
@@ -12,9 +11,8 @@
 
 struct server;
 
-/* The role, term, leader and other values that this server last reported, in a
- * message to the operator or in server.status. They are kept in order to detect
- * changes. */
+/* The role, term, leader and other values that this server last reported.
+ * Comparing them with the current values shows what has changed. */
 struct last_reported {
     enum raft_role role;
     raft_term term;
@@ -40,17 +38,16 @@ struct last_reported {
 
 /* ---- publish.c ----------------------------------------------------------- */
 
-/* Call this after Raft has processed an AppendEntries. A starting server must
- * catch up before it is ready for clients. This function records the target:
- * the first nonzero leaderCommit that the server receives. */
+/* Records the leader's commit index, which a starting server must reach before
+ * it is ready for clients. Call this after Raft has processed the
+ * AppendEntries. */
 void status_on_append_entries(struct server *server,
                               const struct raft_message *message);
-/* Returns the time at which the leader's read lease expires, or 0 if there is
- * no lease. Until that time, other threads may read the state machine directly.
+/* Returns the time until which other threads may serve reads without asking
+ * Raft (the leader's lease), or 0 if they may not.
  *
- * Pass true for `may_switch_cluster` if this server might still discard its
- * state to join another cluster. Direct reads are unsafe then, so the result is
- * 0. */
+ * Returns 0 if `may_switch_cluster` is true, because the server might then
+ * erase the state that they are reading. */
 uint64_t status_lease_until_ns(const struct server *server,
                                bool may_switch_cluster);
 /* Brings server.status up to date. */
