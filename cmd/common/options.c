@@ -218,12 +218,8 @@ static void note_ignored(const struct option_program *program, const char *name)
 }
 
 /* Rejects an environment variable that looks like a misspelling of a known one.
- * Other unknown variables are ignored, because they may come from another
- * program. For example, Kubernetes sets RAFTD_PORT for a service named raftd.
- *
- * A name counts as a misspelling if it has at most one wrong letter in three,
- * not counting the prefix ("RAFTD_"). Names of up to three letters count only
- * if they differ just in case. */
+ * Other unknown variables are ignored, because another program may have set
+ * them. For example, Kubernetes sets RAFTD_PORT for a service named raftd. */
 static bool check_variables(const struct option_program *program, FILE *err)
 {
     const size_t prefix = program->prefix != NULL ? strlen(program->prefix) : 0;
@@ -240,6 +236,8 @@ static bool check_variables(const struct option_program *program, FILE *err)
             continue;
         }
         snprintf(name, sizeof(name), "%.*s", (int)bytes, *at);
+        /* Allow one typo per three letters after the prefix, but none in names
+         * of up to three letters. Wrong case always counts as a misspelling. */
         const size_t letters = bytes - prefix;
         const char *meant =
             find_nearest(program, name, true, letters > 3 ? letters / 3 : 0);
@@ -288,12 +286,8 @@ lookup_flag(const struct option_program *program, const char *typed, FILE *err)
     return spec;
 }
 
-/* Detects the mistake `--bootstrap true`, where `--bootstrap=true` was meant.
- * Returns true if `text`, the argument after a boolean flag, is a word such as
- * "true" or "false".
- *
- * The user may instead have meant a directory, as in `--bootstrap 1`. Numbers
- * and existing paths are therefore not treated as mistakes. */
+/* Returns true if `text` is a word such as "true" or "false". Used to catch the
+ * mistake of typing `--bootstrap true` for `--bootstrap=true`. */
 static bool is_boolean_word(const char *text)
 {
     bool truth;
@@ -301,6 +295,8 @@ static bool is_boolean_word(const char *text)
                                      .destination = &truth};
     char error[LINE_BYTES];
 
+    /* Exclude numbers and existing paths. In `raftd --bootstrap 1`, the last
+     * argument may be the name of the data directory. */
     return !isdigit((unsigned char)*text) && access(text, F_OK) != 0 &&
            options_assign(&flag, text, error, sizeof(error));
 }

@@ -126,9 +126,9 @@ bool options_check_quotes(const struct option_program *program,
 bool options_assign(const struct option_spec *spec, const char *text,
                     char *error, size_t error_bytes);
 
-/* Returns the program's setting number `at`, or NULL if `at` is past the last
- * one. The settings in program->specs come first, then those in
- * program->variables. */
+/* Returns the program's option at index `at`, or NULL past the end.
+ * Command-line options come first, followed by options that exist only as
+ * environment variables. */
 const struct option_spec *options_at(const struct option_program *program,
                                      size_t at);
 

@@ -22,8 +22,8 @@
 
 struct secrets {
     struct tls_keys links;
-    /* The number of keys that servers can use to authenticate each other.
-     * `links` has one more entry if servers may also connect without a key. */
+    /* The number of `link KEY` lines in the secrets file. Unlike links.count,
+     * this does not count the line `link open`. */
     size_t key_count;
     struct acl_entry acl[ACL_MAX_ENTRIES];
     size_t acl_count;
@@ -33,10 +33,9 @@ struct secrets {
     /* The access level (admin, write or read) of the token in
      * `authorization`. */
     enum http_role authorization_role;
-    /* True if the file lacks a final newline, which suggests that it is only
-     * partly written. That is dangerous, because the last word of a line can
-     * restrict a token to certain keys. If that word is cut off, the token
-     * gives access to all keys. */
+    /* True if the file lacks a final newline, and so may be half written. A
+     * cut-off line can grant too much: `read ann TOKEN app/` without its last
+     * word lets ann read all data. */
     bool may_be_truncated;
 };
 

@@ -1,20 +1,10 @@
 /* SPDX-License-Identifier: MIT
  *
- * trace_format.c - encodes and decodes the records of a trace, and names trace
- * files. A trace has one record for each input to the Raft core.
+ * trace_format.c - encodes and decodes traces, and names trace files.
  *
- * To avoid a second encoding, every record is stored as a Raft message in the
- * network format. Two fields of the network header are reused:
- *
- * - The cluster id holds the record's timestamp.
- * - The sequence number holds a checksum of the core's state.
- *
- * A received message is stored as itself, except that its `to` field is
- * replaced by its original sequence number.
- *
- * Any other input, such as a timer tick, is stored as a dummy AppendEntries
- * message, recognizable by `to` being 0. Its `from` field holds the type of
- * input, and its log entries hold the arguments. */
+ * A trace has one record for each input to the Raft core. Every record is
+ * encoded as a network message, so that traces need no format of their own. The
+ * functions that write records explain which field holds what. */
 #include "cmd/common/trace_format.h"
 
 #include <stdio.h>
@@ -56,6 +46,8 @@ static bool put(struct trace_buffer *to, uint64_t time_us,
         to->bytes = bytes;
         to->capacity = 2 * end;
     }
+    /* In the message header, the cluster id field holds the timestamp. The
+     * sequence number field holds chunk_bytes and a checksum of the core. */
     to->used +=
         frame_put_message(to->bytes + to->used, time_us,
                           chunk_bytes << 32 | trace_state_checksum(core), m);
@@ -97,6 +89,9 @@ bool trace_encode_step(struct trace_buffer *to, uint64_t time_us,
         1, RAFT_ENTRY_COMMAND,
         is_change ? sizeof(*in->change) : sizeof(in->read),
         is_change ? (const uint8_t *)in->change : (const uint8_t *)&in->read};
+    /* An input that is not a message, such as a timer tick, is stored as a
+     * dummy AppendEntries with `to` = 0. `from` holds the type of input, and
+     * the log entries hold its arguments. */
     struct raft_message m = {
         .type = RAFT_APPEND_ENTRIES,
         .from = in->type,
@@ -112,23 +107,25 @@ bool trace_encode_step(struct trace_buffer *to, uint64_t time_us,
         m.append_entries.entry_count = out->append.count;
     } else if (in->type == RAFT_IN_MESSAGE) {
         m = in->message;
+        /* The receiver is always this server, so `to` is free to store the
+         * message's sequence number. */
         m.to = sequence;
         if (m.type == RAFT_INSTALL_SNAPSHOT && is->byte_count > 0) {
             chunk_bytes = is->byte_count;
             is->byte_count = 0;
             is->done = false;
-            /* The trace omits the snapshot data. But frame_decode() accepts an
-             * InstallSnapshot without data only as a heartbeat, so mark it as
-             * one. trace_decode_record() removes the mark. */
+            /* Traces omit snapshot data, but the decoder rejects an empty chunk
+             * unless this flag is set. The flag is cleared again when the trace
+             * is read. */
             is->is_heartbeat = true;
         }
     }
     return put(to, time_us, core, &m, chunk_bytes);
 }
 
-/* Extracts an input such as a timer tick from `ae`. Traces reuse the network's
- * message format, so such inputs are wrapped in a dummy AppendEntries
- * message. */
+/* A trace stores every input that is not a message, such as a timer tick,
+ * inside a dummy AppendEntries. This function unpacks the dummy `ae` into
+ * `record`. */
 static void get_input(const struct raft_append_entries *ae,
                       struct trace_record *record)
 {
@@ -144,9 +141,8 @@ static void get_input(const struct raft_append_entries *ae,
         in->propose = (struct raft_propose){ae->entries, ae->entry_count};
     } else if (in->type == RAFT_IN_CHANGE) {
         in->change = &record->change;
-        /* Check the length before copying, because the trace file may be
-         * corrupt. A wrong length leaves record->change zeroed, which the
-         * replay rejects as an invalid membership change. */
+        /* In a corrupt trace, the stored membership change may have the wrong
+         * size. It then stays all zeros, which Raft rejects as invalid. */
         if (byte_count == sizeof(record->change)) {
             memcpy(&record->change, ae->entries->bytes, byte_count);
         }
@@ -184,8 +180,8 @@ size_t trace_decode_record(const uint8_t *bytes, size_t byte_count,
     if (m->to == 0 && m->type == RAFT_APPEND_ENTRIES) {
         get_input(&m->append_entries, record);
     }
-    /* A valid network message need not be a valid trace record. Check that it
-     * describes an input that the Raft core knows. */
+    /* Return 0 if the record does not describe a valid input to the Raft
+     * core. */
     return record->in.type >= RAFT_IN_START &&
                    record->in.type <= RAFT_IN_SNAPSHOT_FAILED &&
                    (record->in.type != RAFT_IN_MESSAGE || m->to != 0)

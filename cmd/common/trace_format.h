@@ -33,9 +33,8 @@ bool trace_encode_image(struct trace_buffer *to, uint64_t time_us,
 /* Appends a trace record for one input that the Raft core has handled. Returns
  * false if memory runs out.
  *
- * If the input is a message, pass the sequence number that it arrived with as
- * `sequence`. Senders derive that number from their clock, so it tells a replay
- * when the message was sent. */
+ * For a received message, `sequence` is the sequence number from its network
+ * header. That number doubles as the sender's timestamp. */
 bool trace_encode_step(struct trace_buffer *to, uint64_t time_us,
                        const struct raft *core, const struct raft_input *in,
                        const struct raft_effects *out, uint64_t sequence);
@@ -50,12 +49,12 @@ struct trace_record {
     /* The input that the Raft core was given. Do not use in.message.to: traces
      * store a sequence number there, instead of the receiver's id. */
     struct raft_input in;
-    /* The first record of a trace file holds a serialized copy of the Raft
-     * core's state, in image->bytes. Despite its type, `image` is not a log
-     * entry. NULL in all other records. */
+    /* image->bytes is a serialized copy of the Raft core's state; the entry
+     * struct serves only as a buffer. `image` is NULL except in a trace file's
+     * first record. */
     const struct raft_entry *image;
-    /* Holds the requested membership change, if the input is one. in.change
-     * then points here. */
+    /* If this record is a request to change the membership, `in.change` points
+     * to this field. */
     struct raft_change change;
 };
 

@@ -9,17 +9,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* An output line about a Raft message, split into its parts. For example,
- * "arrives S1>S2 append" describes a message from server 1 to server 2. The
- * text before "S1>S2" is `lead`, and the text after it is `rest`.
- *
- * `from` and `to` are sets, so that one group can stand for several similar
- * lines. `from` is 0 if the line is not about a message. */
+/* One or more similar output lines, split into parts. The line "arrives S1>S2
+ * append" has lead "arrives ", sender S1, receiver S2 and rest " append". */
 struct group {
     const char *lead;
     size_t lead_bytes;
-    server_set from;
-    server_set to;
+    server_set from; /* the senders; 0 if the line is not about a message */
+    server_set to;   /* the receivers */
     const char *rest;
 };
 
@@ -60,12 +56,9 @@ static struct group parse_line(const char *line)
     return group;
 }
 
-/* Merges an output line into a group of earlier lines, if they differ only in
- * the sender or only in the receiver. For example, "S1>S2 append" and "S1>S3
- * append" become one line with two receivers.
- *
- * Servers must be added in ascending order, so that the merged line shows the
- * true order of the messages. Returns false if the line was not merged. */
+/* Tries to merge `line` into `group`, and returns true on success. The two must
+ * differ only in the sender or only in the receiver, like "S1>S2 append" and
+ * "S1>S3 append". */
 static bool merge_into_group(struct group *group, const struct group *line)
 {
     if (group->from == 0 || line->from == 0 ||
@@ -74,6 +67,8 @@ static bool merge_into_group(struct group *group, const struct group *line)
         strcmp(group->rest, line->rest) != 0) {
         return false;
     }
+    /* A merged line lists servers in ascending order. Merge only messages that
+     * came in that order, or the output would misstate their order. */
     if (group->from == line->from && line->to > group->to) {
         group->to |= line->to;
         return true;

@@ -451,8 +451,8 @@ void narrate_step(struct narration *narration,
                 "@ start(s) from the state saved on disk.");
     }
     if (sim_event->what == SIM_STARTED || step.before == NULL) {
-        /* The sentences below describe how the server's state changed. A server
-         * that has just started has no earlier state. */
+        /* There is no earlier state to compare with, so there are no changes to
+         * describe. */
         return;
     }
     narrate_role_change(&step);

@@ -92,9 +92,9 @@ const char *narration_text(struct arena *arena, const struct draft *draft)
             at = strchr(at, ')');
             has_verb = true;
         } else {
-            /* The verb is the word after '@', as in "@ vote(s) for S1". Notice
-             * where it ends, because any later "(s)" belongs to a user's data
-             * and must be printed unchanged. */
+            /* In a template such as "@ vote(s) for S1", only the word after '@'
+             * is a verb to inflect. Set has_verb after that word, so that any
+             * later "(s)" is printed unchanged. */
             has_verb = has_verb || (has_servers && *at == ' ' && at[-1] != '@');
             fputc(*at, out);
         }

@@ -19,7 +19,7 @@
 enum sentence_importance {
     /* An unimportant event, such as the arrival of a heartbeat. */
     SENTENCE_ROUTINE,
-    /* An event of medium importance, such as a vote or a replicated entry. */
+    /* A minor event, such as a vote or a replicated entry. */
     SENTENCE_MINOR,
     /* An important event, such as an election win, a commit, a rejected request
      * or a crash. */

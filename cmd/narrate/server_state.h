@@ -35,9 +35,9 @@ struct server_state_entry {
     /* The kind of entry: 'n' for a no-op, 'c' for a configuration, 's' if it
      * was compacted into a snapshot, or ' ' for a client command. */
     char mark;
-    /* The members in a configuration entry: `voters` is C_old, `new_voters` is
-     * C_new, and `learners` do not vote. Only the simulator fills in these
-     * sets. They are empty for other kinds of entry. */
+    /* The members listed in a configuration entry (simulator only). During
+     * joint consensus, `voters` is C_old and `new_voters` is C_new. At other
+     * times, `new_voters` is empty. */
     server_set voters;
     server_set new_voters;
     server_set learners;
@@ -130,9 +130,8 @@ struct server_state {
     uint32_t clock_percent;
 };
 
-/* Returns the term and kind of a log entry, with `command` left NULL. If
- * `entry` is NULL, the result describes an entry that was compacted into a
- * snapshot. */
+/* Returns a summary of a log entry: just its term and kind. For an entry that
+ * was compacted into a snapshot, pass NULL to get a placeholder with term 0. */
 struct server_state_entry
 server_state_entry_from(const struct raft_entry *entry);
 /* Copies the members of `config` into `entry`, as bit masks of voters and
@@ -150,23 +149,22 @@ const char *server_state_command_text(struct arena *arena,
 bool server_state_entry_equals(const struct server_state_entry *a,
                                const struct server_state_entry *b);
 
-/* Fills in `to` from a Raft core's status and configuration, but does not copy
- * the log entries. to->id must already be set.
+/* Fills in `to`, except for its log entries. to->id must already be set.
  *
- * The function uses *c_new to remember the voters of C_new, so that it can
- * later tell C_new from C_old. Initialize that variable to 0, and pass the same
- * one to every call. */
+ * *c_new remembers the goal of the latest membership change, so that the
+ * resulting configuration can be labeled "C_new". Start it at 0, and pass the
+ * same variable to every call. */
 void server_state_set_status(struct server_state *to,
                              const struct raft_status *status,
                              const struct raft_config *config,
                              server_set *c_new);
 
-/* Returns the state of a real (not simulated) server, including its newest log
- * entries. The entries are allocated in `arena`.
+/* Returns the state of a real (not simulated) server. Its newest log entries
+ * are copied into `arena`.
  *
- * Server ids are used as bit positions, so `status` and `config` must number
- * the servers 1, 2, 3, and so on. `c_new` is passed on to
- * server_state_set_status(). */
+ * The server ids in `status` and `config` must be 1, 2, 3, and so on. `c_new`
+ * keeps track of membership changes: start it at 0, and pass the same variable
+ * to every call. */
 struct server_state server_state_from_core(struct arena *arena,
                                            const struct raft *core,
                                            const struct raft_status *status,

@@ -44,7 +44,10 @@ struct sim_event {
      *
      * The simulated network may duplicate a message. A scripted scenario
      * reports a separate SIM_SENT event for the duplicate, but a randomized
-     * simulation does not. */
+     * simulation does not.
+     *
+     * A recorded event omits the message's payload. A recorded SIM_STEPPED
+     * event has the message that the server handled, or NULL if none. */
     const struct raft_message *message;
     /* Identifies `message`. The simulated network numbers the messages of all
      * servers 1, 2, 3, ... as they are sent. A message sent over a cut link
@@ -52,8 +55,8 @@ struct sim_event {
     uint64_t number;
     enum sim_delivery delivery;
 
-    /* The Raft rules (raft/rules.h) that the server checked while handling an
-     * input, and their number. Set only for SIM_STEPPED events. */
+    /* `rules` is an array of rule_count elements. It lists the Raft rules
+     * (raft/rules.h) that the server checked while handling an input. */
     size_t rule_count;
     const struct raft_rule_event *rules;
     /* True if the server did not delete or replace any log entry in this
@@ -75,20 +78,15 @@ struct sim_event {
      * it crashed. */
     bool disk_failed;
 
-    /* The remaining fields are set only in events that the simulator has stored
-     * for later display.
-     *
-     * Storing an event also changes the `message` field above. The stored
-     * message omits its payload. For SIM_STEPPED, `message` is set to the
-     * message that the server handled, or to NULL if the input was not a
-     * message. */
+    /* The remaining fields are set only in events that the simulator has
+     * recorded for later display. */
 
     /* True if a server sent a heartbeat, or a successful reply to one
      * (SIM_SENT). Even an idle cluster sends these, so diagrams play them
      * down. */
     bool is_idle_heartbeat;
-    /* True if a server handled a timeout or a client's request, rather than a
-     * message from another server (SIM_STEPPED). */
+    /* True if the server was reacting to a timeout or a client, and not to
+     * another server. Set only if `what` is SIM_STEPPED. */
     bool is_spontaneous;
     /* For SIM_APPLIED: the entry as text, such as "put x=2". */
     const char *text;

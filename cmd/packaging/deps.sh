@@ -40,8 +40,8 @@ esac
 is_there() {
     case $1 in
     '<'*)
-        # Use __has_include to check that the header exists. A plain #include would
-        # also fail if the header exists but includes another that is missing.
+        # Check only this header. A plain #include also needs the headers that it
+        # includes, so we could blame the wrong package.
         #
         # shellcheck disable=SC2086 # the flags must be split into words
         printf '#if !__has_include(%s)\n#error\n#endif\n' "$1" |

@@ -10,13 +10,12 @@ LIBRARY_NAMES = raftreplica raftreplica-http
 REPLICA_NAMES = ${shell grep '^[a-z]' raft/replica/replica.h | \
 	grep -o 'replica_[a-z_]*(' | tr -d '('}
 
-# RELEASED lists what the release build must produce. To save time, that depends on the
-# goals on make's command line:
-# - LIBRARY_GOALS need only libraftreplica.
-# - FULL_GOALS need the programs, libraftreplica and libraftreplica-http.
-# - Any other goal needs only the programs.
+# These make targets need only the library libraftreplica.
 LIBRARY_GOALS = library bench-library
+# These make targets need the programs and both libraries.
 FULL_GOALS = release install check-examples
+# What the release build must produce for the targets on make's command line. Targets in
+# neither list above need only the programs.
 RELEASED = $(if $(filter-out $(LIBRARY_GOALS),$(MAKECMDGOALS)),all) \
 	$(if $(filter $(LIBRARY_GOALS) $(FULL_GOALS),$(MAKECMDGOALS)),$(B)/release/raftreplica.pc) \
 	$(if $(filter $(FULL_GOALS),$(MAKECMDGOALS)),$(B)/release/raftreplica-http.pc)
@@ -31,8 +30,9 @@ library: release ## build the library, build/release/libraftreplica.a (needs onl
 # public-replica.o exports the Raft server's API. public-trial.o exports trial_main(),
 # which tests a user's state machine in the simulator.
 #
-# public-http.o holds the HTTP code and a second copy of the Raft server. The copy is
-# needed because the HTTP code calls the server's logger, which public-replica.o hides.
+# public-http.o holds the HTTP code, plus its own copy of the Raft server. It cannot
+# share the copy in public-replica.o, because that file does not export the logging
+# functions.
 $(B)/public-replica.o: PUBLIC = $(REPLICA_NAMES)
 $(B)/public-trial.o: PUBLIC = trial_main
 $(B)/public-http.o: PUBLIC = $(REPLICA_NAMES) http_operators
@@ -51,13 +51,12 @@ endif
 $(B)/libraftreplica.a: $(B)/public-replica.o $(B)/public-trial.o
 $(B)/libraftreplica-http.a: $(B)/public-http.o
 
-# These rules write the pkg-config files. Their `includedir` and `libdir` name the
-# source tree and the build directory, until `make install` substitutes the installed
-# paths.
+# These rules write the pkg-config files. The paths in them point into the source and
+# build directories. `make install` replaces those paths with the installed ones.
 #
-# Link order matters. The HTTP library has its own copy of the Raft server, and the
-# linker must find that copy first. Listing the plain library under "Requires" makes
-# pkg-config put it last.
+# Both libraries contain the Raft server, and the HTTP code works only with its own
+# copy. "Requires" puts -lraftreplica last, so that the linker picks the HTTP library's
+# copy.
 $(B)/raftreplica.pc: PC = 'Description: Raft around your own state machine' \
 	'Cflags: -I$${includedir}' 'Libs: -L$${libdir} -lraftreplica -pthread'
 $(B)/raftreplica-http.pc: PC = 'Description: raftreplica with HTTP for raftctl' \
@@ -89,12 +88,12 @@ $(if $(word 2,x$(DESTDIR)$(bindir)$(libdir)$(includedir)$(datadir)$(mandir)$(doc
 
 INSTALL ?= install
 VERSION = $(shell sed -n 's/.*VERSION_NUMBER "\([0-9.]*\)"/\1/p' cmd/common/version.h)
-# The package version includes the Unix time of the last git commit, so that newer
-# packages sort higher. In a source archive, `git archive` has written that time into
-# ARCHIVED. In a git clone, COMMITTED gets it from `git log` instead.
+# `git archive` replaces this placeholder with the Unix time of the last commit.
 ARCHIVED = $Format:%ct$
+# The Unix time of the last commit: from the source archive, or else from `git log`.
 COMMITTED = $(or $(filter-out ormat%,$(ARCHIVED)),\
 	$(shell git -c safe.directory='*' log -1 --format=%ct 2>/dev/null))
+# The package version includes the commit time, so that newer packages sort higher.
 PACKAGED = $(VERSION)$(COMMITTED:%=+%)
 # CHANGED is a suffix for the Debian package's version: the current time if the tree has
 # uncommitted changes, and otherwise empty. Without it, a rebuilt package would keep its

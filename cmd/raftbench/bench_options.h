@@ -50,9 +50,9 @@ struct settings {
      * (--ceilings). */
     const char *directory;
     enum option_source directory_source;
-    /* --since: a time in nanoseconds since 1970, such as the moment when a
-     * leader was killed. --first-write measures from then until the first
-     * successful write. */
+    /* --since: the start time for measuring how long a cluster takes to accept
+     * a write, in nanoseconds since 1970. Typically the moment when the leader
+     * was killed. */
     const char *since;
 
     bool json;

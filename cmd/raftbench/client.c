@@ -49,9 +49,9 @@ static void send_request(struct client *c, struct user *u)
 static void next_target(struct client *c, struct user *u)
 {
     const size_t first = c->settings->first_target;
-    /* Move to the next server in this client's range, wrapping around after the
-     * last. If a redirect led outside the range, go back to its first
-     * server. */
+    /* The client cycles through target_count servers, starting at index
+     * `first`. After a redirect to any other server, it starts over at
+     * `first`. */
     const size_t at = u->target - first;
 
     u->target = at + 1 < c->settings->target_count ? u->target + 1 : first;

@@ -16,8 +16,9 @@
 /* The operation that one connection has in flight. */
 struct operation {
     bool is_write;
-    /* False if the request is left out of the results. That applies to warm-up
-     * requests when the run is limited to a number of requests (--count). */
+    /* False for a warm-up request in a run with --count, which limits the
+     * number of requests. Other runs do not use this flag, and exclude the
+     * warm-up by time alone. */
     bool is_counted;
     uint32_t key;
     /* Each connection writes its own keys in rotation. This is the connection's
@@ -151,10 +152,8 @@ static void remember_unknown(struct load *load,
             realloc(p->unknown, capacity * sizeof(*grown));
 
         if (grown == NULL) {
-            /* Abort the run, because there is no memory to record that this
-             * write may have taken effect. --verify could otherwise find its
-             * value in place of the last acknowledged one, and wrongly report
-             * data loss. */
+            /* Abort the run. With an incomplete list of uncertain writes,
+             * --verify could wrongly report data loss. */
             load->out_of_memory = true;
             return;
         }
@@ -225,9 +224,9 @@ static void done(void *self, uint32_t connection,
     }
 }
 
-/* Returns the sequence number for a run's first write. Each write stores its
- * sequence number in its value. Starting from the wall clock keeps this run's
- * values distinct from those of earlier runs. */
+/* Returns the current time, for use as the sequence number of a run's first
+ * write. Written values contain their sequence number, so they differ from the
+ * values of earlier runs. */
 static uint64_t first_sequence(void)
 {
     struct timespec now;

@@ -119,8 +119,8 @@ static bool disk_row(struct bench *b, struct baseline *c, unsigned log_count)
     if (!baseline_disk(c, b->settings->directory, log_count)) {
         return false;
     }
-    /* Report appends per second and per file. c->stats counts the appends to
-     * all files together, so multiply the duration by the number of files. */
+    /* Report the rate for a single file. Multiplying the duration by log_count
+     * has the effect of dividing the total rate by the number of files. */
     report_run(&b->report,
                log_count == 1 ? "ceiling: append 128 B + fdatasync"
                               : "ceiling: the same, one of three logs",

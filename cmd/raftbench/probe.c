@@ -133,8 +133,8 @@ bool probe_first_write(enum protocol protocol, struct targets *targets,
                       .give_up_ns = net_clock_ns() + timeout_ms * NS_PER_MS};
 
     const bool written = ask(&p, targets, 0, targets->count);
-    /* Report when a server first acknowledged the write. The current time may
-     * be later, because ask() also waits for the other servers' responses. */
+    /* p.yes_ns is the time of the first acknowledgment. Reading the clock here
+     * would also count the wait for slower servers. */
     *at_ns = p.yes_ns;
     return written;
 }

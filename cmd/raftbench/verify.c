@@ -11,8 +11,7 @@
 
 enum { CONNECTIONS_MAX = 16, SILENT_FOR_S = 10, MAX_REPORTED = 10 };
 
-/* A read in progress, which checks that a key written by the benchmark was not
- * lost. Each connection has one at a time. */
+/* The key that one connection is currently asking a server for. */
 struct question {
     uint32_t key;
     bool again; /* true if the read failed and must be retried */
@@ -139,9 +138,9 @@ static bool verify_target(struct verify *v, struct targets *targets,
         .first_target = target,
         .target_count = 1,
         .start_target = target,
-        /* Start every read at the server being verified. A connection that
-         * remembered a redirect would talk only to the leader from then on, and
-         * leave this server untested. */
+        /* Send every read to the server under test, even if that server
+         * redirected the previous read. Otherwise we would end up testing only
+         * the leader. */
         .forget_redirects = true,
         .connection_count = CONNECTIONS_MAX,
         .timeout_ms = v->settings->timeout_ms,

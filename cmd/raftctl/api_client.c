@@ -30,10 +30,9 @@ enum {
     /* How long a silent server gets to answer the liveness check (GET /livez).
      * The wait is short, because raftctl can then try another server. */
     SHORT_PROBE_MS = 2000,
-    /* A longer timeout for the liveness check (GET /livez), used when giving up
-     * would fail the whole request. That is so once part of a response has
-     * arrived. It is also so for membership changes and leadership transfers,
-     * which are never sent twice. */
+    /* How long a silent server gets to prove that it is alive, when we cannot
+     * switch to another server. For example, a membership change must not be
+     * sent twice. */
     LONG_PROBE_MS = 20000
 };
 
@@ -251,17 +250,15 @@ static bool next_address(const char **list, char address[ADDRESS_BYTES])
     return bytes > 0;
 }
 
-/* Returns true if the request should be sent again. Retries end when time runs
- * out, or when a complete response has a status below 500.
- *
- * Once every server has been tried, pauses and starts another round. There is
- * no second round if no server has ever responded, because the addresses are
- * then probably wrong. */
+/* Returns true if the request failed and there is still time to retry it. May
+ * sleep briefly before returning. */
 static bool should_retry(const struct ctl *c, struct call *call)
 {
     if (call->reply.is_complete && call->reply.headers.status < 500) {
         return false;
     }
+    /* After trying every server, pause and start over. But if no server has
+     * ever responded, do not start over: the addresses are probably wrong. */
     if (*call->untried == '\0' &&
         (c->text != NULL || call->reply.text != NULL)) {
         call->untried = c->all_servers;
@@ -344,9 +341,8 @@ static bool try_next_server(struct ctl *c, struct call *call)
 
 /* ---- Turning the response into an exit status and a message -------------- */
 
-/* Moves the response body into `c`. Responses to key and session requests need
- * not be JSON, so they go unparsed to c->text. Only those requests have
- * call->retries set. All other responses are parsed into c->json. */
+/* Moves the response body into `c`, either as raw text (c->text) or as parsed
+ * JSON (c->json). */
 static void store_response(struct ctl *c, struct call *call)
 {
     struct reply *reply = &call->reply;
@@ -359,6 +355,8 @@ static void store_response(struct ctl *c, struct call *call)
         return;
     }
     if (call->retries) {
+        /* This is a request about keys or sessions, because only those use
+         * retries. Its response need not be JSON. */
         free(c->text);
         c->text = reply->text;
         c->text_bytes = reply->byte_count;

@@ -192,12 +192,9 @@ static const struct command *find_command(const char *name)
     return NULL;
 }
 
-/* Returns how many elements of argv are meant for raftctl itself. Normally all
- * of them are. The exception is `lock KEY COMMAND...`, where COMMAND and its
- * arguments are stored in ctl.command instead.
- *
- * If any argument follows "--", sets ctl.is_literal, so that `put` does not
- * treat its value as a file name. */
+/* Returns how many elements of argv are meant for raftctl itself. That is all
+ * of them, except in `lock KEY COMMAND...`. There, COMMAND and its arguments
+ * are stored in ctl.command. */
 static int count_own_arguments(const struct option_program *program, int argc,
                                char **argv)
 {
@@ -218,6 +215,8 @@ static int count_own_arguments(const struct option_program *program, int argc,
             } while (*word != '\0' && word[strlen(word) - 1] == ',');
             i -= i == argc;
         }
+        /* After "--", arguments are taken literally, even if they look like an
+         * option or like "@FILE". */
         ctl.is_literal |= strcmp(word, "--") == 0 && i + 1 < argc;
     }
     ctl.command = argv + i + (i < argc && strcmp(argv[i], "--") == 0);

@@ -75,7 +75,10 @@ struct ctl {
     int argument_count;
     /* ctl_request() retries a failed request until this net_clock_ns() time. 0
      * turns retries off. Retries are used for the key and session requests
-     * under /v1. */
+     * under /v1.
+     *
+     * With retries on, the response is stored unparsed in `text`, and HTTP
+     * status 404 is returned as CTL_NOT_FOUND. */
     uint64_t retry_until_ns;
     /* The sequence number of the latest write. A retried write keeps its
      * number, so that the servers can recognize it and apply it only once. */
@@ -110,21 +113,12 @@ ctl_fail(const struct ctl *c, int status, const char *format, ...);
 
 /* ---- api_client.c -------------------------------------------------------- */
 
-/* Sends a request such as "GET /cluster", trying the servers in order.
+/* Sends a request such as "GET /cluster", trying the servers in order. A
+ * successful response is written to `file`, or stored in `c` if `file` is NULL.
  *
- * Normally, put the request body in c->body and pass NULL as `change`. For a
- * membership change or leadership transfer, pass the body as `change` instead.
- * The request is then sent at most once.
- *
- * A successful response is written to `file`, or parsed into c->json if `file`
- * is NULL.
- *
- * For a key or session request, the caller must first set c->retry_until_ns.
- * That has three effects:
- *
- * - Failed attempts are retried until that time.
- * - The response goes unparsed to c->text.
- * - HTTP status 404 is returned as CTL_NOT_FOUND. */
+ * The request body is c->body, and `change` is normally NULL. For a request
+ * that must never be sent twice, such as a membership change, pass the body in
+ * `change`. */
 int ctl_request(struct ctl *c, const char *request, const char *change,
                 FILE *file);
 
@@ -207,11 +201,9 @@ int ctl_session_request(struct ctl *c, const char *action);
  * message and returns true. */
 bool ctl_report_if_no_leader(const struct ctl *c);
 
-/* Returns the width of a table column for log indexes near `index`.
- *
- * Indexes have 16 digits after a cluster is restored from a backup. The
- * restored log uses the current time in microseconds as its first index, so
- * that no old index is reused. */
+/* Returns the width of a table column that can hold `index`. A cluster restored
+ * from a backup starts its log indexes at the current time in microseconds,
+ * which has 16 digits. */
 static inline int ctl_index_width(raft_index index)
 {
     return index > 9999999999 ? 16 : 10;

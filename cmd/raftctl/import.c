@@ -251,12 +251,9 @@ static int check_access(const struct import *import, const struct entry *entry)
                          NOTHING_WRITTEN);
 }
 
-/* Checks that the server will accept every imported key and value, by testing
- * only the extremes.
- *
- * The largest value tests the size limit. The first and last keys in sort order
- * test our access rights. Rights cover a key prefix, so they also cover every
- * key between those two. */
+/* Checks that the server will accept every imported key and value, without
+ * writing anything. Only the largest value and the first and last keys in sort
+ * order are tested. */
 static int check_with_server(const struct import *import)
 {
     const struct entry *lowest = import->entries;
@@ -274,6 +271,8 @@ static int check_with_server(const struct import *import)
             largest = e;
         }
     }
+    /* An access token covers all keys with one prefix. If the first and last
+     * keys have that prefix, so do all keys between them. */
     int status = check_access(import, lowest);
 
     if (status == CTL_OK) {
@@ -291,12 +290,9 @@ static int check_with_server(const struct import *import)
     return CTL_OK;
 }
 
-/* Creates a client session if we have none and the import needs one. Without a
- * session, raftctl must use a simpler request that cannot carry everything,
- * such as binary values.
- *
- * Call this before the first write, so that a refused session does not leave
- * the import half done. */
+/* Creates a client session if we have none and some entry, such as a binary
+ * value, cannot be written without one. Call this before the first write, so
+ * that a failure cannot leave the import half done. */
 static int require_session_if_needed(const struct import *import)
 {
     if (*import->ctl->session != '\0') {

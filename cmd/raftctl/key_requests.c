@@ -2,13 +2,11 @@
  *
  * key_requests.c - the HTTP requests that read and write keys.
  *
- * A write normally carries a client session and a sequence number (section 8 of
- * the paper). raftctl can retry such a write on any server, and the write still
- * takes effect only once.
+ * A write normally carries a client session and a sequence number, so it is
+ * safe to retry (section 8 of the Raft paper).
  *
- * The leader may refuse to create a session, because the disks are full or a
- * member's software may be too old. raftctl then writes without a session. It
- * repeats such a write only if the server says that the write had no effect. */
+ * If the leader refuses to create a session, raftctl writes without one. It
+ * then retries only writes that certainly had no effect. */
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -65,10 +63,9 @@ static int send_once(struct ctl *c, const char *request)
     c->servers = address;
     c->all_servers = "";
     c->err = NULL;
-    /* ctl_request() recognizes a write by its Idempotency-Key header, and only
-     * for a write does it report an unknown outcome. So add a dummy header. The
-     * server ignores it, because its value is not of the form
-     * SESSION:NUMBER. */
+    /* This dummy header tells ctl_request() that the request is a write, so
+     * that a lost response is reported as "outcome unknown". The server ignores
+     * the value "none". */
     snprintf(c->idempotency_header, sizeof(c->idempotency_header),
              "Idempotency-Key: none\r\n");
     const int status = send_with_retries(c, request);
@@ -171,10 +168,8 @@ int ctl_session_request(struct ctl *c, const char *action)
 
 int ctl_prepare_to_write(struct ctl *c)
 {
-    /* Wait for a leader first. "No leader" and "the leader refuses to create a
-     * session" give the same error, and we must tell them apart below. To wait,
-     * we retry a harmless linearizable read: the lookup of a nonexistent
-     * session. */
+    /* Wait until there is a leader, by retrying a harmless read that only a
+     * leader can answer. */
     int status = send_with_retries(c, "GET /v1/session/info/" NIL_SESSION);
 
     if (status != CTL_OK && status != CTL_NOT_FOUND) {
@@ -185,11 +180,12 @@ int ctl_prepare_to_write(struct ctl *c)
     if (status == CTL_OK) {
         remember_session(c);
     } else if (status != CTL_NO_LEADER) {
-        /* CTL_NO_LEADER would mean that the leader refused the session, and we
-         * would go on without one. After any other error, try again on all
-         * servers, and report the error if it persists. */
+        /* The request failed unexpectedly, so retry it on all servers. */
         return ctl_session_request(c, "create");
     }
+    /* If the status is CTL_NO_LEADER, go on without a session. A leader that
+     * refuses to create one, say for lack of disk space, gives that status
+     * too. */
     return CTL_OK;
 }
 
@@ -222,12 +218,8 @@ bool ctl_can_put_without_session(const struct key_value *pair)
            json_is_valid_utf8((const uint8_t *)pair->value, pair->value_bytes);
 }
 
-/* Writes a key-value pair after the leader has refused to create a client
- * session.
- *
- * This uses POST /key instead of the usual PUT /v1/kv. The refusal may mean
- * that a member runs old software, and old software can read the log entries of
- * POST /key. */
+/* Writes a key-value pair without a client session. Uses POST /key instead of
+ * PUT /v1/kv, because POST /key works even if some members run an old raftd. */
 static int put_without_session(struct ctl *c, const struct key_value *pair)
 {
     cJSON *json =
@@ -292,9 +284,9 @@ int ctl_check_value_size(struct ctl *c, const struct key_value *pair)
 {
     char line[REQUEST_LINE_BYTES];
 
-    /* Send the value in a write that can never take effect, but whose size the
-     * server still checks. With "release", the write happens only if the given
-     * session holds a lock on the key, and this session does not exist. */
+    /* Make the server check the value's size without storing the value. This
+     * write can never take effect, because it asks to release a lock held by a
+     * nonexistent session. */
     format_key_request(line, "PUT", pair->key, "release=" NIL_SESSION);
     set_body(c, pair->value, pair->value_bytes);
     return send_with_retries(c, line);

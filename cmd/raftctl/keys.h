@@ -34,16 +34,16 @@ struct key_value {
     uint64_t flags;
 };
 
-/* Waits for a leader, and creates a client session so that writes are safe to
- * retry. Call this once before ctl_put_pair() or ctl_delete_keys().
+/* Waits for a leader, and tries to create a client session. Call this once
+ * before ctl_put_pair() or ctl_delete_keys().
  *
- * Most writes also work without a session. So if the leader refuses to create
- * one, the result is still CTL_OK, and c->session stays empty. */
+ * Returns CTL_OK even if the leader refuses, because most writes do not need a
+ * session. c->session then stays empty. */
 int ctl_prepare_to_write(struct ctl *c);
 
-/* Returns true if this pair can be written without a client session. Such a
- * write is sent as two JSON strings. The key and value must therefore be valid
- * UTF-8, the key must not be empty, and pair->flags must be 0. */
+/* Returns true if this pair can be written without a client session. Such
+ * writes use an older, JSON-based API, which supports only UTF-8 text,
+ * non-empty keys and pair->flags == 0. */
 bool ctl_can_put_without_session(const struct key_value *pair);
 
 /* These functions write a key, or delete a key or prefix. The operation takes

@@ -30,9 +30,9 @@ enum {
     MIN_TTL_SECONDS = 10,
     MAX_TTL_SECONDS = 86400,
     MAX_TIMEOUT_SECONDS = 365 * 86400,
-    /* If raftctl cannot renew the lock, the user's command gets SIGTERM this
-     * many seconds before the lock can expire. That leaves time to send SIGKILL
-     * too. */
+    /* `raftctl lock KEY COMMAND` must not let COMMAND outlive the lock. COMMAND
+     * gets SIGTERM this many seconds before the lock can expire, which leaves
+     * time for SIGKILL. */
     MARGIN_SECONDS = JOB_KILL_SECONDS + 1,
     /* The time allowed for releasing the lock after a failure. */
     CLEANUP_SECONDS = 3,
@@ -100,9 +100,8 @@ static int refresh(struct lock *lock)
     return lock_read(lock);
 }
 
-/* Returns true if a request's failure may be temporary. `status` is the
- * request's enum ctl_status, where CTL_FAILED can result from a truncated
- * response. */
+/* Returns true if a request's failure may be temporary. CTL_FAILED counts as
+ * temporary, because a truncated response can cause it. */
 static bool is_outage(const struct lock *lock, int status)
 {
     return status == CTL_NO_LEADER || status == CTL_FAILED ||
@@ -135,9 +134,8 @@ static int wait_for_lock(const struct ctl *c, struct lock *lock)
                     "locked: use a separate key for the lock",
                     lock->key);
             }
-            /* With --try, give up after one failed attempt, even though the key
-             * looks free. It may stay unavailable for a while: after a holder's
-             * session ends, the servers delay the next lock. */
+            /* With --try, make only one attempt. Even a free key may refuse new
+             * locks for a while (see cmd/raftd/lock_delay.c). */
             if (has_tried && c->try_once) {
                 return CTL_LOCK_HELD;
             }
@@ -230,9 +228,8 @@ static void *run_renewer(void *context)
     while (ctl_keep_running && renewer->loss == NULL) {
         int status = lock_renew(lock);
 
-        /* The user's command may run only while the lock is sure to be ours,
-         * and a renewal extends that time. Tell the main thread now, because
-         * lock_read() may block for seconds. */
+        /* Pass the lock's new expiry time to the main thread right away. The
+         * read below may block for seconds. */
         renewer->lease_end_ns = lease_end_ns(lock);
         if (status == CTL_OK && lock->state != LOCK_NO_SESSION) {
             status = lock_read(lock);

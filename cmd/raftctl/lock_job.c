@@ -98,13 +98,11 @@ void job_record_signals(void)
     set_handler(SIGCHLD, record_signal);
 }
 
-/* Handles Ctrl-Z: suspends the user's command, and then raftctl.
- *
- * The command gets SIGSTOP instead of the usual SIGTSTP. It runs in its own
- * POSIX session, which makes its process group "orphaned", and SIGTSTP does not
- * stop such a group. */
+/* Handles Ctrl-Z: suspends the user's command, and then raftctl. */
 static void suspend(const struct job *job, int stop_signal)
 {
+    /* The usual SIGTSTP would not work. After setsid(), the command is in an
+     * orphaned process group, which SIGTSTP does not stop. */
     processes_signal(job->command.pid, SIGSTOP);
     set_handler(stop_signal, SIG_DFL);
     (void)raise(stop_signal); /* returns when raftctl is continued */
@@ -157,7 +155,7 @@ static _Noreturn void run_watchdog(int input, uint64_t deadline_ns)
      * kill both. */
     (void)setsid();
     if (!receive_number(input, &leader)) {
-        _exit(0); /* no command was started, so there is nothing to watch */
+        _exit(0); /* raftctl never started the user's program */
     }
     while (is_open && net_clock_ns() < deadline_ns) {
         if (poll(&readable, 1, POLL_MS) > 0) {
@@ -209,14 +207,15 @@ static bool start_watchdog(struct job *job)
     return true;
 }
 
-/* Runs in a child process, and executes the user's command.
- *
- * First sends its own pid to the watchdog, the process that terminates the
- * command when the lock expires. The parent cannot be trusted to send the pid,
- * because it could be killed right after fork(). */
+/* Runs in a child process: sends the child's pid to the watchdog, and executes
+ * the user's command. The watchdog can then terminate the command, even if
+ * raftctl is killed right after fork(). */
 static _Noreturn void exec_command(char **command, int watchdog_pipe,
                                    int error_pipe)
 {
+    /* A new POSIX session lets us find all of the command's processes later. A
+     * process group is not enough: programs such as timeout(1) leave their
+     * group. A background group also cannot read from the terminal. */
     if (setsid() > 0 && send_number(watchdog_pipe, (uint64_t)getpid())) {
         (void)execvp(command[0], command);
     }

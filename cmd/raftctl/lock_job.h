@@ -1,16 +1,11 @@
 /* SPDX-License-Identifier: MIT
  *
- * lock_job.h - runs and supervises the job: the user's command in `raftctl
- * lock`, together with all processes that it starts.
+ * lock_job.h - runs the "job" of `raftctl lock KEY COMMAND`: COMMAND and all
+ * processes that it starts.
  *
- * The job may run only until a deadline, which the caller extends whenever it
- * renews the lock. A separate watchdog process terminates the job when the
- * deadline passes or raftctl exits. This works even if raftctl is suspended or
- * killed.
- *
- * The job runs in a new POSIX session, whose id identifies its processes. A
- * process group would have two drawbacks: programs such as timeout(1) leave
- * their group, and a background group cannot read from the terminal.
+ * The job has a deadline, which the caller extends whenever it renews the lock.
+ * A separate watchdog process terminates the job when the deadline passes or
+ * raftctl exits. This works even if raftctl is suspended or killed.
  *
  * Only one job may exist at a time. Call all functions from the main thread.
  * All times come from net_clock_ns(). */
@@ -88,12 +83,11 @@ void job_extend(struct job *job, uint64_t deadline_ns);
  * until raftctl is continued. */
 enum job_state job_poll(struct job *job);
 
-/* Terminates all remaining processes of the user's command, with SIGTERM and
- * later SIGKILL. Also ends the watchdog process that job_start() created. Call
- * this exactly once after job_start() has succeeded.
+/* Terminates the job's remaining processes, with SIGTERM and later SIGKILL.
+ * Call this exactly once after job_start() has succeeded.
  *
- * Returns false if the command had already been terminated for running past its
- * deadline. */
+ * Returns false if the job was already terminated because the lock was not
+ * renewed in time. */
 bool job_terminate(struct job *job);
 
 /* Returns true once the user's command and all processes that it started have

@@ -15,11 +15,8 @@
 #include "http/json/json.h"
 #include "net/clock.h"
 
-/* Every key has a numeric `flags` field. This value in that field marks the key
- * as a lock, whose value is the holder's host name and not user data.
- *
- * The number spells "raftlk" in ASCII. It is below 2^53, so JSON tools that use
- * doubles do not round it. */
+/* A magic number, stored in a key's `flags` field to mark the key as a lock. It
+ * spells "raftlk" in ASCII. It is below 2^53, so JSON tools do not round it. */
 #define LOCK_FLAGS UINT64_C(0x726166746c6b)
 
 enum { RETRY_SECONDS = 10, CONFLICT_PAUSE_MS = 100 };
@@ -51,9 +48,8 @@ bool lock_reached_server(const struct lock *lock)
 
 /* Sends a PUT request, and retries it on other servers if necessary.
  *
- * Retrying is safe for every request in this file. A write to the lock's key
- * requires the key to be unchanged, so it cannot succeed twice. A client
- * session that is created twice leaves only an unused one, which expires. */
+ * Duplicates are harmless. Our writes are compare-and-swap operations, so they
+ * cannot succeed twice. A duplicate client session simply expires. */
 static int send_put(struct lock *lock, const char *path, const char *suffix,
                     const char *body)
 {
@@ -73,15 +69,13 @@ static int send_put(struct lock *lock, const char *path, const char *suffix,
 
 /* ---- The session --------------------------------------------------------- */
 
-/* Creates the client session that will hold the lock.
- *
- * When a session ends, the servers can either delete its keys or just release
- * them. We ask for "release", because deleting could erase data that another
- * client has stored in the key. */
+/* Creates the client session that will hold the lock. */
 static int create_session(struct lock *lock)
 {
     char body[96];
 
+    /* "release" makes the servers unlock the key when the session ends.
+     * "delete" would remove the key, along with any user data in it. */
     snprintf(body, sizeof body,
              "{\"Name\":\"raftctl\",\"TTL\":\"%" PRIu32
              "s\",\"Behavior\":\"release\"}",
@@ -149,9 +143,9 @@ static void examine_pair(struct lock *lock, const cJSON *pair)
 
 int lock_read(struct lock *lock)
 {
-    /* The read below waits up to wait_seconds for the key to change. Meanwhile
-     * we cannot renew our session to keep it alive, so wait less if its time to
-     * live is short. */
+    /* How long the read may block, waiting for the key to change. We cannot
+     * renew the lock meanwhile, so locks that expire quickly get a shorter
+     * wait. */
     const int wait_seconds = lock->ttl_seconds < 15 ? 1 : 2;
     char query[64];
 
@@ -176,12 +170,8 @@ static void begin_operation(FILE *out, const char *verb, const char *key)
 }
 
 /* Locks or unlocks the key, as `verb` says, and stores the base64 `value` in
- * it. Returns CTL_LOCK_HELD in any of these cases:
- *
- * - The key has changed since our last read.
- * - Our session has ended.
- * - We are locking during the lock-delay, a waiting period after the previous
- *   holder's session has ended. */
+ * it. Returns CTL_LOCK_HELD on any conflict, for example if the key has changed
+ * since our last read. */
 static int write_if_unchanged(struct lock *lock, const char *verb,
                               const char *value, uint64_t flags)
 {
@@ -212,6 +202,8 @@ static int write_if_unchanged(struct lock *lock, const char *verb,
             &lock->client, CTL_REJECTED,
             "the server is too old to support transactions: upgrade it");
     }
+    /* The servers also report a conflict if our session has ended, or if the
+     * previous holder's session ended too recently. */
     if (status == CTL_REJECTED && lock->client.http_status == 409) {
         return CTL_LOCK_HELD;
     }
@@ -242,11 +234,8 @@ int lock_release(struct lock *lock)
     lock->wait_index = 0;
     int status = lock_read(lock);
 
-    /* Unlock the key before destroying our session. If a session ends while it
-     * holds a lock, the servers make the next client wait for a while.
-     *
-     * But unlocking erases the key's value, so skip it if another client has
-     * stored data there. */
+    /* Unlock explicitly. Merely ending our session would also free the lock,
+     * but the next client would have to wait before taking it. */
     if (status == CTL_OK && lock->state == LOCK_OURS && lock->may_clear) {
         status = write_if_unchanged(lock, "unlock", "", 0);
     }

@@ -1,14 +1,10 @@
 /* SPDX-License-Identifier: MIT
  *
- * lock_key.h - the requests that implement a lock.
+ * lock_key.h - the requests that implement `raftctl lock`.
  *
- * A lock is a key in the store, held by a client session. The holder stores its
- * host name as the key's value. It also tags the key with a magic number (in
- * `flags`), so that the value is not mistaken for user data.
- *
- * Locking must never overwrite user data. Each write is therefore a
- * compare-and-swap: we read the key, check its value, and write only if the key
- * is still unchanged.
+ * A lock is a key in the store, held by a client session. The key's value is
+ * the holder's host name. Every write is a compare-and-swap, so that locking
+ * never overwrites user data.
  *
  * Only one thread at a time may use a lock. The functions print nothing. They
  * return an enum ctl_status, and leave any error message in lock->error. */
@@ -41,8 +37,9 @@ struct lock {
     /* True if the key holds user data. Locking would overwrite that data,
      * because it stores the holder's host name in the key. */
     bool holds_data;
-    /* True if unlocking may erase the key's value. Locking stores our host name
-     * there, and only that name or an empty value may be erased. */
+    /* True if the key is empty or holds only the host name that we stored.
+     * Unlocking erases the key's value, so it would lose data if this is
+     * false. */
     bool may_clear;
     /* The log index of the key's last change, or 0 if the key does not
      * exist. */
@@ -63,9 +60,10 @@ void lock_free(struct lock *lock);
 /* Returns true if any server has ever responded, even with an error. */
 bool lock_reached_server(const struct lock *lock);
 
-/* Renews our session, or creates one if we have none. An ended session is not
- * an error: the function returns CTL_OK and sets lock->state to
- * LOCK_NO_SESSION. */
+/* Creates our client session on the first call, and renews it on later calls.
+ *
+ * If the session has ended, sets lock->state to LOCK_NO_SESSION and returns
+ * CTL_OK. The next call then creates a new session. */
 int lock_renew(struct lock *lock);
 
 /* Reads the lock's key and updates lock->state. If the key is unchanged since

@@ -51,7 +51,7 @@ static bool scan_session(struct scan *scan)
     if (sysctl(name, 3, NULL, &bytes, NULL, 0) != 0) {
         return false;
     }
-    /* More processes may start before the second sysctl() fetches the list. */
+    /* Leave room for processes that start before we fetch the list. */
     bytes *= 2;
     struct kinfo_proc *list = malloc(bytes);
     const bool is_listed =

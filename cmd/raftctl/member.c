@@ -3,8 +3,8 @@
  * member.c - `raftctl member` lists, adds and removes members, and `raftctl
  * transfer` transfers leadership.
  *
- * Before a membership change, raftctl shows the quorum that each stage of joint
- * consensus needs (section 6, Figure 11). */
+ * Before a membership change, raftctl prints how many of which servers must
+ * agree at each stage (section 6 and Figure 11 of the Raft paper). */
 #include <stdlib.h>
 #include <string.h>
 

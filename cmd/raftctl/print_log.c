@@ -86,9 +86,8 @@ static int print_records(const struct ctl *c, const char *path,
                            "was torn by a crash, or is corrupt");
 }
 
-/* Opens the file that the user named, whose path is in `self`. The server's log
- * reader calls this to open a file in its data directory. Ignoring `directory`
- * and `name` lets raftctl use that reader on any file. */
+/* A replacement for open() that always opens the path in `self`. It lets the
+ * server's log reader read a file that the user named. */
 static int open_user_path(void *self, int directory, const char *name,
                           int flags)
 {

@@ -53,13 +53,8 @@ static void reload_secrets(void)
     }
 }
 
-/* Switches to another access token after a server has rejected ours. Call this
- * with `attempt` = 0, 1, 2, ... to try the tokens in the secrets file in order.
- * Returns false when none is left.
- *
- * This keeps raftctl working while an operator replaces a token, when the file
- * holds both the old and the new one. Only tokens with the same rights (role
- * and key prefix) as raftctl's default token are tried. */
+/* Trying several tokens keeps raftctl working while an operator replaces one.
+ * During that time, the secrets file holds both the old and the new token. */
 bool ctl_use_token(size_t attempt)
 {
     const char *prefix = NULL;
@@ -71,6 +66,8 @@ bool ctl_use_token(size_t attempt)
     for (size_t i = 0; i < secrets.acl_count; i++) {
         const struct acl_entry *acl_entry = &secrets.acl[i];
 
+        /* Try only tokens with the same role and key prefix as the file's most
+         * privileged token. */
         if (acl_entry->role != secrets.authorization_role) {
             continue;
         }

@@ -141,15 +141,15 @@ static int await_changes(struct ctl *c, cJSON **known)
         newest = index > newest ? index : newest;
         count++;
     }
+    /* With "known=", the server can detect changes: a write raises the newest
+     * index, and a deletion lowers the key count. Old versions of raftd ignore
+     * this parameter. */
     snprintf(
         query, sizeof(query), "%swait=%ds&index=%" PRIu64 "&known=%zu-%" PRIu64,
         c->recurse ? "recurse&" : "", WAIT_SECONDS, c->index, count, newest);
     int status = ctl_key_request(c, "GET", c->arguments[0], query);
 
-    /* The response "null" means that no key has changed. The server can tell
-     * from the key count and newest log index that we sent: a write raises the
-     * index, and a deletion lowers the count. An older server sends the same
-     * keys again instead. */
+    /* The response "null" means that no key has changed. */
     if (status == CTL_OK && strcmp(c->text, "null") == 0) {
         return CTL_OK;
     }

@@ -2,10 +2,9 @@
  *
  * admission.c - the checks that the leader makes before it proposes a write.
  *
- * First, every member's software must be new enough to read the command.
- *
- * Second, the command must respect the lock-delay. After a client session ends,
- * nobody may lock the keys that it held until that delay has passed. */
+ * - Every member's software must be new enough to understand the write.
+ * - If the write takes a lock, the previous holder must have had time to stop
+ *   using that lock (see lock_delay.c). */
 #include "cmd/raftd/raftd.h"
 #include "kv/session.h"
 
@@ -32,10 +31,9 @@ uint16_t sessions_min_protocol_version(uint8_t version)
                          : 0;
 }
 
-/* Returns true if every member is known to be new enough to read this write,
- * which means speaking protocol `min_version` or later. Otherwise rejects the
- * write and returns false. Once committed, the write would leave an older
- * server stuck forever. */
+/* Returns true if every member is known to speak protocol `min_version` or
+ * later. Otherwise rejects the write and returns false. An older server would
+ * not understand the log entry, and could never get past it. */
 static bool all_can_read(struct raftd *raftd, struct request *write_request,
                          uint16_t min_version)
 {
@@ -94,10 +92,9 @@ static bool is_retry(struct raftd *raftd,
     return reader->session != 0 && reader->number <= last;
 }
 
-/* Returns the position of the command's first operation that violates a
- * lock-delay, or -1 if none does. (After a lock holder's session ends, nobody
- * may lock the key until that delay has passed.) Also sets *locks to true if
- * the command locks any key. */
+/* Sets *locks to true if the command locks any key. Returns the position of the
+ * first operation that tries to lock a blocked key (see lock_delay.c), or -1 if
+ * there is none. */
 static int find_locks(struct raftd *raftd, struct kv_operation op,
                       struct kv_command_reader reader, uint64_t now_ns,
                       bool *locks)

@@ -21,12 +21,11 @@ static bool read_file(struct raftd *raftd, char *reason, size_t bytes)
     if (!secrets_read(&new, options->secrets, reason, bytes)) {
         return false;
     }
+    /* If the file may be half written, keep the old secrets. At startup there
+     * are none to keep, and auth.tls is still NULL. */
     if (new.may_be_truncated && raftd->auth.tls != NULL) {
         snprintf(reason, bytes, "%s: " SECRETS_TRUNCATED_MESSAGE,
                  options->secrets);
-        /* The file may be half written, so keep the old secrets. This applies
-         * only to a reload, which is when auth.tls is already set. At startup
-         * there are no old secrets to fall back on. */
         return false;
     }
     if (new.acl_count > 0 && new.key_count == 0 &&
@@ -72,10 +71,9 @@ int auth_load(struct raftd *raftd)
     if (path == NULL) {
         return 0;
     }
-    /* We notice changes to the file by its timestamp, in whole seconds. If the
-     * file changed during this second, a further change could go unnoticed. So
-     * record a wrong inode number, which makes the file look changed and forces
-     * a later reload. */
+    /* A file modified in the current second could change again without getting
+     * a new timestamp. To be safe, spoil our saved stat() result, so that the
+     * file is reloaded later. */
     if (stat(path, &auth->read) == 0 && auth->read.st_ctime >= time(NULL)) {
         auth->read.st_ino = 0;
     }
@@ -107,7 +105,8 @@ static bool has_changed(struct auth *auth, const char *path)
     if (stat(path, &auth->last_checked) != 0) {
         auth->last_checked = (struct stat){.st_ino = 0};
     } else if (!S_ISREG(auth->last_checked.st_mode)) {
-        /* A pipe can be read only once, so it is never reloaded. */
+        /* The secrets came from a pipe or device, which cannot be read
+         * again. */
         return false;
     }
     return is_same(&auth->last_checked, &before) &&

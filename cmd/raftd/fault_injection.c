@@ -40,9 +40,8 @@ const struct file_ops *faults_file_ops(struct raftd *raftd)
         return &file_ops_posix;
     }
     (void)pthread_mutex_init(&injector->lab.lock, NULL);
-    /* Use the POSIX file operations, except for an fsync that the web UI can
-     * slow down. `self` is the context pointer that each operation receives.
-     * Only sync_slowly() uses it, to look up the delay. */
+    /* Use the normal file operations, but replace fsync with a version that the
+     * web UI can slow down. */
     injector->disk = file_ops_posix;
     injector->disk.self = &injector->lab;
     injector->disk.sync = sync_slowly;

@@ -30,9 +30,9 @@ struct fault_injector {
     /* The Raft core's status when it was last examined, for detecting
      * changes. */
     struct raft_status was;
-    /* The number of appends and commits since the web UI last fetched this
-     * server's state. Only the first few get a sentence in the UI, because
-     * formatting one for each would slow down writes. */
+    /* The number of appends and commits since the web UI last polled this
+     * server. Only the first few are shown, because formatting them all would
+     * slow down writes. */
     unsigned events_since_poll;
     /* `events` is a ring buffer of sentences for the web UI, about votes,
      * commits and so on. event_count is the number of sentences added,

@@ -12,18 +12,13 @@
 
 #include "cmd/raftd/raftd.h"
 
-/* Encourages malloc() to use huge pages for the allocations that follow.
- *
- * The function allocates a large block, marks it with MADV_HUGEPAGE, and frees
- * it. glibc keeps the freed block, and serves later small allocations from it.
- * Other C libraries may not.
- *
- * glibc keeps only blocks smaller than 32 MiB. It also never keeps the first
- * large block, so the first call has no effect. See M_MMAP_THRESHOLD in
- * mallopt(3). */
+/* Marks a large block for huge pages, and frees it. glibc's malloc() then
+ * serves later allocations from that block. Other C libraries may not. */
 void huge_pages_prepare(void)
 {
 #ifdef MADV_HUGEPAGE
+    /* Keep AHEAD_BYTES below 32 MiB, or glibc returns the freed block to the
+     * kernel. See M_MMAP_THRESHOLD in mallopt(3). */
     enum { PAGE_BYTES = 2 << 20, AHEAD_BYTES = 30 << 20 };
     char *ahead = malloc(AHEAD_BYTES);
 
@@ -31,6 +26,8 @@ void huge_pages_prepare(void)
         const size_t skip = PAGE_BYTES - (uintptr_t)ahead % PAGE_BYTES;
 
         (void)madvise(ahead + skip, AHEAD_BYTES - PAGE_BYTES, MADV_HUGEPAGE);
+        /* glibc never reuses the first large block, so the first call to this
+         * function has no effect. */
         free(ahead);
     }
 #endif

@@ -279,11 +279,11 @@ static bool choose(struct join_client *join_client)
         memcpy(join_client->address, first.http, sizeof join_client->address);
         return atomic_load(&join_client->joins_clone) && first.cluster_id != 0;
     }
-    /* Keep using a server that accepted our last request, because a join can
-     * take several requests. Otherwise try the next address. The second call
-     * wraps around when the first has reached the end of the list. */
+    /* Stay with a server that accepted our last request, because a join can
+     * take several requests. Otherwise move to the next address. */
     return join_client->accepted_count > 0 ||
            join_client_next_address(join_client) ||
+           /* The list of addresses has run out, so start over. */
            join_client_next_address(join_client);
 }
 
@@ -343,15 +343,14 @@ void join_client_stop(struct join_client *join_client)
 /* ---- Deciding when to send join requests (event loop thread) ------------- */
 
 /* Returns true if this server is a voter, and no membership change in progress
- * removes it.
- *
- * Returns false while the cluster id is provisional. The server has then just
- * created a cluster of its own, and may still give it up to join another. */
+ * removes it. */
 static bool is_member(const struct raftd *raftd)
 {
     const struct storage_identity *identity =
         storage_identity(raftd->server.storage);
 
+    /* A "provisional" cluster does not count: this server created it, and may
+     * still abandon it to join another. */
     return raftd->server.node != NULL && !identity->is_provisional &&
            raft_config_will_vote(raft_node_config(raftd->server.node),
                                  identity->server_id);
@@ -406,16 +405,13 @@ static void start(struct raftd *raftd)
 }
 
 /* Returns true if this server must send join requests, instead of waiting for a
- * leader to contact it. There are three such cases:
- *
- * - --join was given.
- * - An attempt to join is already in progress.
- * - A move to another cluster (clones.h) was interrupted, for example by a
- *   restart, and no leader has been heard from for a while. */
+ * leader to contact it. */
 static bool has_to_ask(struct raftd *raftd)
 {
     return raftd->options->server.join[0] != '\0' ||
            raftd->join_client.started ||
+           /* A restart may have left this server halfway between leaving one
+            * cluster and joining another. */
            (clones_switch_interrupted(&raftd->server) &&
             may_be_forgotten(raftd));
 }

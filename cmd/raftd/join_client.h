@@ -2,14 +2,11 @@
  *
  * join_client.h - asks an existing cluster, over HTTP, to add this server.
  *
- * A background thread, the "join thread", sends POST /raft/join once a second.
- * Any member forwards the request to its leader, which then contacts this
- * server over the Raft port. The event loop stops the thread once this server
- * is a member.
+ * A background thread, the "join thread", sends POST /raft/join once a second
+ * until this server is a member.
  *
- * The same thread searches for clones (clones.h): separate clusters that were
- * restored from the same data. Only one of them may serve, so the servers of
- * the others ask to join it. */
+ * The thread also searches for "clones": other clusters that were restored from
+ * the same backup as ours. net/replica/membership/clones.h explains why. */
 #ifndef RAFTD_JOIN_CLIENT_H
 #define RAFTD_JOIN_CLIENT_H
 
@@ -42,27 +39,25 @@ struct join_client {
     char raft_address[ADDRESS_BYTES];
     uint32_t retry_ms;        /* the pause between requests */
     atomic_bool keep_running; /* cleared to stop the thread */
-    /* Our cluster id while the background thread should search for clones, and
-     * otherwise 0. Clones are other clusters restored from the same data, and
-     * only one of them may serve. */
+    /* To make the join thread search for other clusters restored from the same
+     * backup, set this to our cluster id. 0 turns the search off. */
     _Atomic uint64_t probe_cluster_id;
-    /* True if this server should abandon its own cluster and join another that
-     * was restored from the same data. Only one of the two may serve, and
-     * clone_outranks() has chosen the other. */
+    /* True if this server should leave its cluster and join another one that
+     * was restored from the same backup (see clones.h). */
     atomic_bool joins_clone;
     /* True from pthread_create() of the join thread until pthread_join(). */
     bool started;
     /* True once this process will send no further join requests. */
     bool done;
-    /* The last time that this server was seen to have a leader. If it has not
-     * had one yet, the time at which we first looked. */
+    /* The time since which this server has had no leader, or 0 before the first
+     * check. */
     uint64_t leaderless_since_ns;
     pthread_t thread;
     /* Only the join thread uses the remaining fields. */
     char address[ADDRESS_BYTES]; /* the server being contacted */
-    /* The HTTP addresses to send join requests to, comma-separated. Before each
-     * pass, the list is rebuilt from the configured addresses and those passed
-     * to join_client_add_address(). */
+    /* The HTTP addresses to send join requests to, comma-separated. Once all
+     * have been tried, the list is rebuilt to include newly learned
+     * addresses. */
     char list[2 * RAFT_MAX_VOTERS * ADDRESS_BYTES];
     size_t next; /* the offset of the next address in `list` */
     /* The most recently logged reasons for failed join requests. A new reason
@@ -113,27 +108,24 @@ void join_client_set_auth_header(const char *line);
  * none was sent. Any thread may call this. */
 void join_client_last_error(char reason[JOIN_CLIENT_REASON_BYTES]);
 
-/* Searches for clones: other clusters that were restored from the same data
- * as ours. Queries each address in join_client->list once. clone_probe_result()
- * returns the outcome.
+/* Asks every known server once whether it belongs to another cluster restored
+ * from the same backup as ours (see clones.h). clone_probe_result() returns the
+ * outcome.
  *
- * Only the thread started by join_client_start() may call this. */
+ * Only the background thread that sends join requests may call this. */
 void clone_probe_run(struct join_client *join_client);
 
-/* Returns the number of completed searches for clones: other clusters that were
- * restored from the same data as ours. Any thread may call this.
+/* Sets *first to the cluster that the latest clone_probe_run() found, or sets
+ * first->cluster_id to 0 if it found none. Among several clusters,
+ * clone_outranks() decides.
  *
- * Also sets *first to the clone with the best claim to keep serving, according
- * to the latest search. first->cluster_id is 0 if that search found none. */
+ * Returns the number of runs so far. Any thread may call this. */
 unsigned clone_probe_result(struct cluster_clone *first);
 
 struct raftd;
 
-/* Starts the thread that sends join requests when it is needed, and stops it
- * once this server has joined. Call this in every iteration of the event loop.
- *
- * After a restore from a backup, the thread is also started to search for other
- * clusters restored from that backup (clones.h). */
+/* Starts or stops the background thread that sends join requests, as needed.
+ * Call this in every iteration of the event loop. */
 void join_client_poll(struct raftd *raftd);
 
 #endif

@@ -66,15 +66,14 @@ static void record_events(struct fault_injector *injector,
 
     for (raft_index i = out->truncate_from;
          i > before.entry_base && i <= before.entry_count; i++) {
-        /* The log was truncated here, but `before` was copied from the log
-         * afterwards, so it looks the same as `after`. Give its entries the
-         * impossible term 0, so that narrate_step() sees a difference and
-         * reports the deletion. */
+        /* This entry was just deleted, so we no longer know what it held. Give
+         * it the impossible term 0 in the old state, so that the web UI reports
+         * a change. */
         before.entries[i - 1 - before.entry_base].term = 0;
     }
-    /* The web UI shows how many votes won an election, but we do not have the
-     * actual votes here. A candidate wins as soon as it has a majority, so make
-     * up a set of exactly that size. */
+    /* The web UI shows how many votes won an election, but the real votes are
+     * unknown here. As a stand-in, remove voters from the full set until a bare
+     * majority is left. */
     after.votes = after.voters;
     for (int i = 1; 2 * i < __builtin_popcount(after.voters); i++) {
         after.votes &= after.votes - 1;
@@ -120,9 +119,9 @@ void live_state_record_step(struct raftd *raftd, const struct raft_input *in,
         injector->event_count = 0;
     } else if (injector->events_since_poll >= MAX_ROUTINE_STEPS &&
                in->type > RAFT_IN_MESSAGE) {
-        /* The web UI already has enough appends and commits to show, so save
-         * time by not describing this step. If the step changed anything
-         * important, we notice the change at the next timer tick. */
+        /* To save time, skip this input: we have reached the limit on routine
+         * events for the web UI. Any important change is still noticed at the
+         * next timer tick. */
         return;
     }
     raft_status(raft_node_core(raftd->server.node), now);
@@ -136,10 +135,9 @@ void live_state_record_step(struct raftd *raftd, const struct raft_input *in,
     const bool has_grown = was.last_index != now->last_index ||
                            was.commit_index != now->commit_index;
 
-    /* Record the event for the web UI. Appends and commits are limited to a few
-     * per update, because recording them all would slow down writes. A
-     * non-member records nothing, because it has no label such as S1 in the
-     * UI. */
+    /* Record the event for the web UI, which can show only cluster members. To
+     * keep writes fast, record just the first few appends and commits after
+     * each poll by the UI. */
     if (number_of(raft_node_config(raftd->server.node), now->id) < NON_MEMBER &&
         (is_important ||
          (has_grown && injector->events_since_poll++ < MAX_ROUTINE_STEPS))) {

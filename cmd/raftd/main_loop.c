@@ -55,8 +55,8 @@ void raftd_catch_signals(void)
 {
     struct sigaction action = {.sa_handler = on_signal};
 
-    /* had_terminal makes the server stop when its terminal closes. Leave it
-     * false under nohup, which we recognize by SIGHUP being ignored. */
+    /* Under nohup, SIGHUP starts out ignored. In that case act as if we had no
+     * terminal, so that closing the terminal does not stop the server. */
     had_terminal = !is_ignored(SIGHUP) && has_terminal();
     sigemptyset(&action.sa_mask);
     sigaction(SIGTERM, &action, NULL);

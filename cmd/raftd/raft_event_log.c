@@ -66,9 +66,8 @@ void raft_event_log_entries(struct raftd *raftd)
         log_range(&raftd->logged_appends, "appended entries",
                   status.last_index);
     } else {
-        /* Only a leader prints "appended entries" lines. On other servers, skip
-         * past the entries received so far. If this server later becomes the
-         * leader, it then reports only the entries that it appends itself. */
+        /* Mark the entries received from a leader as already reported. If this
+         * server becomes the leader, it should report only its own appends. */
         raftd->logged_appends =
             (struct logged_range){.last_index = status.last_index};
     }

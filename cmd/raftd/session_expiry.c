@@ -170,12 +170,10 @@ bool sessions_propose(struct raftd *raftd, const struct kv_operation *op,
     return is_taken;
 }
 
-/* Proposes the log entry that ends an expired session. The caller has removed
- * the session's timer, so the client can no longer renew the session.
+/* Proposes the log entry that ends an expired client session. If a leader
+ * change loses the entry, the new leader expires the session itself.
  *
- * If the proposal fails, the timer is started again, so that we retry when it
- * runs out. If the entry is lost in a leader change, the new leader's own timer
- * ends the session. */
+ * The caller must first remove the session's timer, which prevents renewals. */
 static void end_session(struct raftd *raftd, uint64_t id, uint64_t now_ns)
 {
     const struct kv_operation end = {.type = KV_SESSION_END, .session = id};
@@ -185,6 +183,7 @@ static void end_session(struct raftd *raftd, uint64_t id, uint64_t now_ns)
         sessions_propose(raftd, &end, &index)) {
         raftd->sessions.ended_index = index;
     } else {
+        /* Restart the session's timer, so that we try again when it fires. */
         (void)start_timers(raftd, id, now_ns);
     }
 }
@@ -232,9 +231,8 @@ void sessions_poll(void *context, uint64_t now_ns)
         (void)remove_deadline(s, expired.pairs[i]->bytes,
                               expired.pairs[i]->key_bytes);
     }
-    /* The expired timers were removed above, but their memory is still valid.
-     * The tree of timers is copy-on-write, and we hold a reference to its old
-     * version until this loop is done. */
+    /* The removed timers are still safe to read. Their memory is not freed
+     * until kv_tree_release() below. */
     for (size_t i = 0; i < expired.count; i++) {
         if (leads && expired.pairs[i]->bytes[0] == 0) {
             end_session(raftd, get_u64(expired.pairs[i]->bytes + 2), now_ns);
@@ -245,9 +243,9 @@ void sessions_poll(void *context, uint64_t now_ns)
 
 /* ---- Applying entries ---------------------------------------------------- */
 
-/* Returns the first operation in a log entry's command. The result is all zeros
- * if the entry is not a command. It is also all zeros for commands in the
- * original format, which predates client sessions. */
+/* Returns the first operation of the command in `entry`. Returns all zeros if
+ * the entry cannot involve client sessions: it is not a command, or uses the
+ * oldest command format. */
 static struct kv_operation first_operation(const struct raft_entry *entry,
                                            struct kv_command_reader *reader)
 {

@@ -158,12 +158,11 @@ static enum request_type type_of(const struct command *command)
     return command_is(command, "GET", 1) ? REQUEST_READ : REQUEST_LOCAL;
 }
 
-/* Returns true if the client's next command may start now. Its commands in
- * progress must all be of the same type: all reads, all writes, or all local.
+/* Returns true if the client may start a command of this type now. Only
+ * commands of the same type may overlap. Otherwise a pipelined read could miss
+ * an earlier write, or see a later one.
  *
- * The Raft library does not order concurrent reads and writes. Without this
- * rule, a pipelined read could miss an earlier write, or see a later one.
- * Concurrent writes do stay in order, unless the leader changes. */
+ * Overlapping writes stay in order, unless the leader changes. */
 static bool can_begin(struct client *client, enum request_type type)
 {
     return client->request_count == 0 || request_at(client, 0)->type == type;

@@ -283,8 +283,8 @@ static void apply(void *state, const struct replica_write *write, char *answer)
     sqlite3 *connection = database->connection;
 
     current_write = write;
-    /* Reseed SQLite's random numbers from the log entry being applied (see
-     * get_seed()), so that random() gives the same results on every server. */
+    /* This call makes SQLite ask our get_seed() for a new random seed. Every
+     * server gets the same seed, so SQL's random() is deterministic. */
     sqlite3_randomness(0, NULL);
     /* Reset last_insert_rowid(). A snapshot does not include it, so it could
      * differ between servers. */

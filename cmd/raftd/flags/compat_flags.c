@@ -3,15 +3,11 @@
  * compat_flags.c - decides which value applies when several flags or
  * environment variables set the same thing.
  *
- * raftd also accepts the settings of two other Raft programs, raft-kv and
- * raft-example (the "demo programs"). Using any raft-kv setting selects
- * raft-kv's defaults too.
+ * raftd also accepts the settings of two demo programs, raft-kv and
+ * raft-example (see docs/compatibility.md).
  *
- * The order of precedence is flags, then RAFTD_ variables, then the demo
- * programs' variables. Conflicting values with equal precedence are an error.
- *
- * An overridden value is not validated, because it may be meant for another
- * program. For example, Kubernetes may set RAFT_PORT to a URL. */
+ * Flags override RAFTD_ variables, which override the demo programs' variables.
+ * Conflicting values at the same level are an error. */
 #include <stdio.h>
 #include <string.h>
 
@@ -25,13 +21,11 @@ static const char *const names[DEMO_VARIABLES] = {
 
 /* ---- Dropping overridden values ------------------------------------------ */
 
-/* A new server can bootstrap a cluster, join one, or start with a list of
- * peers. If a flag makes that choice, this function discards the environment
- * variables that contradict it:
+/* Discards environment variables that contradict the command line about how to
+ * enter a cluster. For example, --join discards RAFTD_PEERS.
  *
- * - --join and --bootstrap discard RAFTD_PEERS.
- * - --peers discards the variables that ask to join or bootstrap.
- * - --restore and --force-new-cluster discard all of these variables. */
+ * `is_recovery` means --restore or --force-new-cluster, which discard all
+ * variables about peers, joining and bootstrapping. */
 static void drop_overridden_start_modes(struct raw_flags *s, bool is_recovery)
 {
     const bool joins =
@@ -44,10 +38,10 @@ static void drop_overridden_start_modes(struct raw_flags *s, bool is_recovery)
         s->peers = NULL;
     }
     if (s->peers_source != OPTION_ARGUMENT && !is_recovery) {
-        /* No flag contradicts environment variables such as JOIN and BOOTSTRAP,
-         * so keep them. */
         return;
     }
+    /* The command line has --peers or a recovery flag, so ignore environment
+     * variables that ask to join or bootstrap. */
     if (s->join_source == OPTION_ENVIRONMENT) {
         s->join.value = NULL;
     }
@@ -57,6 +51,9 @@ static void drop_overridden_start_modes(struct raw_flags *s, bool is_recovery)
     s->variables[JOIN] = s->variables[BOOTSTRAP] = NULL;
 }
 
+/* Discards the demo programs' environment variables that are overridden. Their
+ * values are never validated, because they may be meant for another program.
+ * For example, Kubernetes may set RAFT_PORT to a URL. */
 static void drop_demo_variables(struct raw_flags *s)
 {
     const char **v = s->variables;
@@ -121,8 +118,8 @@ static int check_contradictions(const struct raw_flags *s)
                            s->raddr_source == OPTION_ARGUMENT &&
                            !endpoint_equal(s->bind, s->raddr.value);
     struct endpoint bind = {.port = 0};
-    /* The variable BIND holds the Raft address as HOST:PORT. Split it, to check
-     * that it agrees with the variables RAFT_IP and RAFT_PORT. */
+    /* Split $BIND into host and port, to compare them with the environment
+     * variables $RAFT_IP and $RAFT_PORT. */
     const bool has_bind = v[BIND] != NULL && endpoint_parse(v[BIND], &bind);
     char port[12];
 
@@ -151,7 +148,7 @@ static int check_contradictions(const struct raw_flags *s)
     return 0;
 }
 
-/* ---- Choosing the flag or variable that decides each setting ------------- */
+/* ---- Functions that compute each setting's final value ------------------- */
 
 static bool any(const struct raw_flags *s, enum demo_variable from,
                 enum demo_variable end)
@@ -195,13 +192,8 @@ static const char *port_of(const char *address)
     return strrchr(address, ':') + 1;
 }
 
-/* Chooses the Raft and HTTP listen addresses. They come from raftd's own
- * options, or from the settings of raft-kv and raft-example, two programs that
- * raftd can replace.
- *
- * `is_kv` is true if raft-kv's settings are in use. In that case, the HTTP host
- * defaults to the Raft host, so that any machine that can reach Raft can also
- * reach HTTP. */
+/* Chooses the Raft and HTTP listen addresses. If `is_kv` is true, the defaults
+ * are those for imitating the raft-kv demo (see docs/compatibility.md). */
 static void resolve_addresses(struct raw_flags *s, bool is_kv)
 {
     static const char loopback[] = "127.0.0.1";
@@ -225,6 +217,8 @@ static void resolve_addresses(struct raw_flags *s, bool is_kv)
         s->raddr = (struct setting){s->raddr_text, "RAFT_IP and RAFT_PORT"};
     }
     if (is_demo && s->haddr_source == OPTION_DEFAULT) {
+        /* When imitating raft-kv, serve HTTP on the Raft host by default. Any
+         * machine that can reach Raft can then reach HTTP too. */
         const bool on_raft = is_kv && endpoint_parse(s->raddr.value, &raft);
 
         snprintf(s->haddr_text, sizeof s->haddr_text, "%s:%s",
@@ -244,9 +238,8 @@ static void resolve_start_mode(struct raw_flags *s,
     const bool ours = s->bootstrap_source != OPTION_DEFAULT;
     const bool is_explicit = ours || s->variables[BOOTSTRAP] != NULL;
     const bool bootstraps = ours ? s->bootstrap : s->variable_bootstrap;
-    /* Whether a new server bootstraps a cluster when it is told neither to do
-     * so nor to join one. For compatibility, it does if the user gave a data
-     * directory, RAFT_IP, RAFT_PORT, RAFT_NODE_ID or RAFT_VOL_DIR. */
+    /* True if the user gave a data directory or one of the RAFT_* environment
+     * variables. A new server then bootstraps a cluster by default. */
     const bool is_named = s->directory.value != NULL || any(s, RAFT_IP, BIND);
 
     s->join.from = "-join";
@@ -299,9 +292,8 @@ int flags_resolve(struct raw_flags *s, struct raftd_options *options)
         s->raft_advertise != NULL || v[BIND] != NULL || v[RAFT_IP] != NULL ||
         v[RAFT_PORT] != NULL;
     resolve_addresses(s, options->print_state_line);
-    /* The order matters. This call treats a value in s->directory as a reason
-     * to bootstrap a cluster. --datadir must not have that effect, so it is
-     * copied there only afterwards. */
+    /* Call this before --datadir is copied into s->directory below. Otherwise
+     * --datadir would make a new server bootstrap a cluster. */
     resolve_start_mode(s, options);
     s->id.from = "-id";
     set_if_unset(&s->id, v[RAFT_NODE_ID], "RAFT_NODE_ID");

@@ -25,9 +25,8 @@ bool settings_has_data(const struct raftd_options *options)
     return has(options->server.directory, "identity");
 }
 
-/* Quotes a path in bash's $'...' syntax, for a command that is suggested to the
- * user. If `strip_controls` is true, control characters are dropped instead of
- * escaped. If that leaves nothing, the name "data" is suggested instead. */
+/* Quotes a path in bash's $'...' syntax. Control characters are escaped, or
+ * dropped if `strip_controls` is true. */
 static void quote(const char *path, bool strip_controls, char to[QUOTED_BYTES])
 {
     char *at = to + sprintf(to, "$'");
@@ -40,14 +39,13 @@ static void quote(const char *path, bool strip_controls, char to[QUOTED_BYTES])
                           *path);
         }
     }
+    /* An empty string is not a valid directory name, so fall back to "data". */
     sprintf(at, "%s'", at == to + 2 ? "data" : "");
 }
 
-/* Rejects a data directory name with suspicious characters, such as a carriage
- * return from a Windows script. Two exceptions keep existing servers working:
- *
- * - Control characters are accepted if the directory holds a server's data.
- * - Other suspicious characters are accepted if the directory exists. */
+/* Refuses to create a data directory whose name looks mistyped, for example
+ * because it ends in a carriage return. A directory that is already in use is
+ * accepted, so that its server keeps working. */
 static int check_name(const struct setting *directory)
 {
     const char *name = directory->value;
@@ -60,6 +58,8 @@ static int check_name(const struct setting *directory)
     quote(name, true, meant);
     const bool has_control = strcmp(is, meant) != 0;
 
+    /* Normally it is enough that the directory exists. If its name has a
+     * control character, it must also hold a server's data. */
     if (!has(name, has_control ? "identity" : ".")) {
         return flags_fail(EXIT_USAGE,
                           "%s '%s': cannot create a directory with this name",

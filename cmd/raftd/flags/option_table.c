@@ -15,7 +15,7 @@
 
 static struct {
     struct raw_flags raw_flags;   /* values that still need to be validated */
-    struct raftd_options options; /* values that are used as parsed */
+    struct raftd_options options; /* values that need no conversion */
 } given;
 
 static const char who[] = "Name, addresses and data directory";
@@ -382,9 +382,9 @@ static const char *name_called_by(int argc, char **argv)
     return *name != '\0' ? name : raftd.name;
 }
 
-/* raftd normally refuses to start if an environment variable's value is
- * enclosed in quotes. For the variables listed here, a server that already has
- * data only warns. The quotes may have become part of its name or of a path. */
+/* Quotes around an environment variable's value are normally an error. For
+ * these variables, an existing server only warns, because its name or trace
+ * directory may already contain the quotes. */
 static const char *const valid_with_quotes[] = {"RAFTD_ID", "RAFT_NODE_ID",
                                                 "RAFTD_TRACE", NULL};
 

@@ -40,25 +40,25 @@ enum demo_variable {
 
 /* The values from the command line and the environment, before validation. */
 struct raw_flags {
-    /* The main settings. Some can also be given under another name, such as
-     * --datadir for `directory`. flags_resolve() copies those values here. */
+    /* The server's name, HTTP address, Raft address, data directory, and the
+     * address to join. Each can come from several flags or environment
+     * variables; flags_resolve() picks one. */
     struct setting id, haddr, raddr, directory, join;
     const char *peers, *raft_advertise, *http_advertise, *election_timeout;
     bool bootstrap, new_secrets;
     enum option_source haddr_source, raddr_source, peers_source, join_source,
         bootstrap_source;
 
-    /* Alternative flags and environment variables, which let raftd stand in for
-     * other Raft programs. Each is NULL if it is unset, or if a setting with
-     * higher precedence overrides it. */
+    /* Flags and environment variables that raftd accepts for compatibility with
+     * other Raft programs. Each is NULL if it is unset or overridden. */
     const char *bind, *datadir; /* --bind and --datadir */
     const char *variables[DEMO_VARIABLES];
     /* The environment variable BOOTSTRAP, parsed as true or false. */
     bool variable_bootstrap;
     enum option_source variable_bootstrap_source;
 
-    /* The name of the flag or variable that asked to join or bootstrap, or
-     * NULL. */
+    /* For error messages: the flag or environment variable that turned on
+     * joining or bootstrapping, such as "-join". NULL if there is none. */
     const char *start_mode_flag;
     char haddr_text[2 * ADDRESS_BYTES];
     char raddr_text[2 * ADDRESS_BYTES];
