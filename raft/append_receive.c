@@ -176,9 +176,9 @@ static raft_index proven_match(const struct raft *r,
  * AE_5  Raise commit_index to leader_commit, but not beyond the last new entry.
  *       Any later entries in our log may differ from the leader's.
  *
- * Unless its term is older than ours, we accept the sender as our leader.
- * raft_step() has already adopted any newer term (rule ALL_2 in rules.h). The
- * reply is sent once the entries are on our disk (rule PS_1).
+ * If the leader's term was newer than ours, raft_step() has already adopted it
+ * (ALL_2). After AE_1 we know that the sender leads our term, and we follow it.
+ * The reply is sent once the entries are on our disk (PS_1).
  */
 enum raft_error raft_on_append_entries(struct raft *r,
                                        const struct raft_message *m,

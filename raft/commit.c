@@ -3,8 +3,9 @@
  * commit.c - how a leader commits entries, and how every server applies them
  * (sections 5.3 and 5.4.2, Figure 8).
  *
- * A follower learns its commit_index from the leader, in step 5 of
- * AppendEntries (rule AE_5 in append_receive.c). */
+ * A follower learns its commit_index from the leader: see AE_5 in
+ * append_receive.c.
+ */
 #include "raft/internal.h"
 
 bool raft_own_term_is_committed(const struct raft *r)
@@ -12,13 +13,20 @@ bool raft_own_term_is_committed(const struct raft *r)
     return raft_log_term_at(&r->log, r->commit_index) == r->current_term;
 }
 
-/* Raises the leader's commit_index to the highest index n that is safe to
- * commit (Figure 2). Three rules from rules.h apply:
+/*
+ * Raises the leader's commit_index to the highest index n that meets the two
+ * conditions below. This is the last of the rules for leaders in Figure 2.
  *
- * LDR_4  A majority of the servers must have match_index >= n.
- * CM_1   Entry n must be from the current term (5.4.2, Figure 8).
+ * LDR_4  A majority of the servers have match_index >= n.
+ * CM_1   Entry n is from the current term. An entry from an older term is never
+ *        committed by counting replicas (5.4.2, Figure 8). If entry n is from
+ *        an older term, so are all earlier entries, and the search can stop.
+ *
+ * One addition to Figure 2, because our disk writes are asynchronous:
+ *
  * PS_3   The leader counts itself only for the entries that are on its own disk
- *        (dissertation 10.2.1). */
+ *        (dissertation 10.2.1).
+ */
 void raft_advance_leader_commit(struct raft *r, struct raft_effects *out)
 {
     const int self = raft_self_slot(r);
@@ -37,8 +45,6 @@ void raft_advance_leader_commit(struct raft *r, struct raft_effects *out)
                         raft_log_term_at(&r->log, n) == r->current_term)) {
                 r->commit_index = n;
             }
-            /* Stop either way. If entry n is from an older term, so are all
-             * earlier entries. */
             return;
         }
         /* Entry n is not on a majority yet. Continue with the highest entry

@@ -77,16 +77,20 @@ static void take_piece(struct raft *r, const struct raft_message *m,
     }
 }
 
-/* Receives one chunk of a snapshot. These are steps 1 to 4 of Figure 13's
- * "Receiver implementation", which rules.h calls IS_1 to IS_4:
+/*
+ * Receives one chunk of a snapshot: steps 1 to 4 of Figure 13's "Receiver
+ * implementation".
  *
- * 1. Reject a leader whose term is older than ours.
- * 2. Start a new snapshot if this is the first chunk (offset 0).
- * 3. Store the chunk if it directly follows the bytes that we have.
- * 4. Reply with the number of bytes stored, and wait for any further chunks.
+ * IS_1  Reject a leader whose term is older than ours.
+ * IS_2  The first chunk (offset 0) starts a new snapshot.
+ * IS_3  Store a chunk at its offset, if it directly follows the bytes that we
+ *       have.
+ * IS_4  Reply with the number of bytes stored, and wait for more chunks unless
+ *       this chunk is the last.
  *
  * We store nothing if we have already committed every entry in the snapshot.
- * raft_on_snapshot_stored() performs the remaining steps. */
+ * Once the whole snapshot is on disk, raft_on_snapshot_stored() installs it.
+ */
 void raft_on_install_snapshot(struct raft *r, const struct raft_message *m,
                               struct raft_effects *out)
 {
@@ -124,7 +128,10 @@ static void tell_leader(struct raft *r, raft_index last_index,
 
 /* Installs a received snapshot (Figure 13, rules 6 to 8). If our log has the
  * snapshot's last entry, we keep the entries after it. Otherwise we discard the
- * whole log. */
+ * whole log.
+ *
+ * In both cases we load the snapshot into the state machine. We also adopt its
+ * configuration, unless a kept entry holds a newer one. */
 static void install(struct raft *r, const struct raft_snapshot *s,
                     struct raft_effects *out)
 {
@@ -143,7 +150,6 @@ static void install(struct raft *r, const struct raft_snapshot *s,
     rule(out, IS_8);
     raft_advance_to_snapshot(r);
     out->install = true;
-    /* Adopt the snapshot's configuration, unless our log has a newer one. */
     if (!kept || r->config.index < s->config.index) {
         raft_adopt_config(r, &s->config, out);
     }

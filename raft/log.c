@@ -127,7 +127,10 @@ void raft_append_reserved(struct raft *r, struct raft_effects *out)
     raft_config_after_append(r, first, out);
 }
 
-/* Deletes the entries from index `from` onward. */
+/* Deletes the entries from index `from` onward.
+ *
+ * Entries that are about to be appended may be waiting in the array, just past
+ * the end of the log (raft_log_reserve()). They are moved to the new end. */
 void raft_log_truncate_from(struct raft_log *log, raft_index from)
 {
     const size_t old_count = log->count;
@@ -136,8 +139,6 @@ void raft_log_truncate_from(struct raft_log *log, raft_index from)
     for (size_t i = log->count; i < old_count; i++) {
         raft_log_free_entry(&log->entries[i]);
     }
-    /* Entries that are about to be appended wait just past the end of the log
-     * (raft_log_reserve()). Move them down to the new end. */
     memmove(log->entries + log->count, log->entries + old_count,
             log->reserved_count * sizeof(*log->entries));
 }

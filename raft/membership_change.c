@@ -51,7 +51,8 @@ bool raft_is_changing(const struct raft *r)
 }
 
 /* Returns true if the leader may start a membership change. The previous change
- * must be complete and committed. */
+ * must be complete and committed. The leader must also have committed an entry
+ * from its own term. */
 static bool may_begin(const struct raft *r)
 {
     if (raft_is_changing(r) || r->config.index > r->commit_index) {

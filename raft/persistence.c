@@ -146,7 +146,8 @@ enum raft_error raft_on_persisted(struct raft *r, raft_write_seq seq,
 }
 
 /* Restores current_term and voted_for from disk, and marks them and the log as
- * durable. */
+ * durable. If the log's last entry has a higher term than the saved one, adopts
+ * that term and clears the vote. */
 static void restore_state(struct raft *r, const struct raft_start *start)
 {
     r->current_term = r->saved_term = start->current_term;

@@ -70,8 +70,12 @@ static bool round_is_confirmed(const struct raft *r, uint64_t round)
     return raft_has_quorum(&r->config, yes);
 }
 
-/* Returns true if a waiting read can now be answered (section 8). May also set
- * read->read_index, the index that must be applied first. */
+/* Returns true if a waiting read can now be answered (section 8):
+ *
+ * 1. The leader has committed an entry from its own term. The first call that
+ *    sees this sets read->read_index to commit_index.
+ * 2. A majority has acknowledged the read's round of heartbeats, if it has one.
+ * 3. The log is applied up to read->read_index. */
 static bool may_answer(struct raft *r, struct raft_pending_read *read,
                        struct raft_effects *out)
 {
