@@ -182,8 +182,7 @@ void on_election_timeout(struct server *s)
     count_vote(s, s->id);
 }
 
-/* Counts one vote, and becomes leader if a majority has voted for us. This is
- * Figure 2's second rule for candidates (CND_2). */
+/* CND_2: counts one vote, and becomes leader if a majority has voted for us. */
 static void count_vote(struct server *s, int voter)
 {
     int votes = 0;
@@ -210,8 +209,8 @@ static void send_to_followers(const struct server *s)
     }
 }
 
-/* Makes this server the leader, and sends heartbeats at once. This is Figure
- * 2's first rule for leaders (LDR_1). */
+/* Makes this server the leader, and initializes next_index and match_index.
+ * LDR_1: a new leader sends heartbeats at once. */
 static void become_leader(struct server *s)
 {
     s->role = LEADER;
@@ -267,11 +266,13 @@ static void send_append_entries(const struct server *s, int to)
 }
 
 /* Handles a follower's reply to AppendEntries. After a success, updates
- * match_index and next_index (rule LDR_3A). After a rejection, decrements
- * next_index and retries (rule LDR_3B).
+ * match_index and next_index (LDR_3A). After a rejection, decrements next_index
+ * and retries (LDR_3B).
  *
- * Ignores late and duplicated replies. Acting on them would cause needless
- * requests. */
+ * Acting on a late or duplicated reply would cause a needless request. So a
+ * success counts only if it raises match_index. A rejection counts only if it
+ * is for the entry just before next_index, and that entry is not already known
+ * to match. */
 static void on_append_entries_reply(struct server *s, const struct message *m)
 {
     const int id = m->from;
@@ -286,22 +287,20 @@ static void on_append_entries_reply(struct server *s, const struct message *m)
         }
     } else if (!m->success && prev == s->next_index[id] - 1 &&
                prev > s->match_index[id]) {
-        /* This rejection is current: it concerns our present next_index, and an
-         * entry that the follower has not acknowledged. */
         s->next_index[id]--; /* LDR_3B */
         send_append_entries(s, id);
     }
 }
 
-/* Commits up to the last entry that a majority has stored (Figure 2's fourth
- * rule for leaders, LDR_4).
+/* Commits the log up to the highest entry that is stored on a majority (LDR_4)
+ * and is from the current term (CM_1).
  *
- * That entry must be from the current term (section 5.4.2, CM_1). An older
- * entry could still be overwritten, as Figure 8 shows. */
+ * An entry from an older term can be overwritten even when a majority has it
+ * (Figure 8). Older entries are therefore committed only together with an entry
+ * from the current term. Here they wait for a client's next command. Section 8
+ * avoids that wait with a no-op entry. */
 static void advance_commit_index(struct server *s)
 {
-    /* A new leader commits nothing here until a client sends a command. Section
-     * 8 avoids that wait with a no-op entry. */
     for (int n = s->last_index; n > s->commit_index; n--) {
         int copies = 0;
 
