@@ -81,13 +81,13 @@ static void add_texts(struct recording *recording, struct question *question,
         /* The default row, which matches any other question. Those ask for a
          * server's name, such as whom S2 voted for. */
         {"", "none", "S1", "S2"}};
-    const char *const *row = possible[0];
+    size_t row = 0;
 
-    while (strncmp(field, row[0], strlen(row[0])) != 0) {
-        row += 4;
+    while (strncmp(field, possible[row][0], strlen(possible[row][0])) != 0) {
+        row++;
     }
     for (size_t i = 1; i < 4; i++) {
-        add_answer(recording, question, row[i]);
+        add_answer(recording, question, possible[row][i]);
     }
 }
 
