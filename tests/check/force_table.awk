@@ -35,8 +35,7 @@ FILENAME == explained {
 }
 
 END {
-    print "| Annotations in the code | Mutations | Caught by the rule's own tests |" \
-        " Exceptions |"
+    print "| Annotations in the code | Mutations | Mutations caught | Exceptions |"
     print "|--:|--:|--:|--:|"
     printf "| %d | %d | %d | %d |\n", sites, changes, own, reason_count
     if (reason_count > 0) print ""

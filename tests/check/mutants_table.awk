@@ -16,8 +16,8 @@ function finish() {
 }
 
 BEGIN {
-    print "| # | Bug | Section of the paper | Scenarios | Randomized simulation |" \
-        " Model checking |"
+    print "| # | Planted bug | Section of the paper | Scenarios |" \
+        " Randomized simulation | Model checking |"
     print "|---|---|---|---|---|---|"
 }
 
