@@ -195,8 +195,10 @@ static int reject_unauthenticated(struct http_request *request)
 int acl_require_role(struct http_request *request, enum http_role required_role)
 {
     static const char *const reason[] = {
-        "this needs a token with the role admin",
-        "this needs a token with the role write"};
+        "this needs a token with the role admin: use a token from an 'admin' "
+        "line of the secrets file",
+        "this needs a token with the role write: use a token from a 'write' or "
+        "'admin' line of the secrets file"};
 
     if (request->acl_entry.role <= required_role) {
         return 0;

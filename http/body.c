@@ -73,8 +73,9 @@ static struct failure grow(struct http *http, struct body *body, size_t max)
     uint8_t *bytes;
 
     if (!reserve(http, body, capacity - body->reserved)) {
-        return (struct failure){503, "too many large bodies at one time: "
-                                     "nothing was done, try again"};
+        return (struct failure){
+            503, "too many large bodies at one time: the server is receiving "
+                 "too many large requests, so nothing was done; try again"};
     }
     bytes = realloc(body->bytes == body->small ? NULL : body->bytes, capacity);
     if (bytes == NULL) {

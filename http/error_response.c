@@ -263,7 +263,7 @@ int respond_no_leader(struct http_request *request)
  * and the user would think that the request had succeeded. */
 int respond_redirect(struct http_request *request, const char *leader_http)
 {
-    char detail[HTTP_ADDRESS_BYTES + 96];
+    char detail[HTTP_ADDRESS_BYTES + 144];
     const char *query = request->query == NULL ? "" : request->query;
     const size_t max = strlen("http://") + strlen(leader_http) +
                        strlen(request->path) + strlen("?") + strlen(query) + 1;
@@ -276,10 +276,12 @@ int respond_redirect(struct http_request *request, const char *leader_http)
                    request->query == NULL ? "" : "?", query);
     (void)snprintf(
         detail, sizeof(detail),
-        "nothing was done: the leader is at http://%s (curl %s)", leader_http,
+        "nothing was done: this server is not the leader; the leader is at "
+        "http://%s (%s)",
+        leader_http,
         request->auth_enabled
-            ? "--location-trusted follows the redirect with the token"
-            : "-L follows the redirect");
+            ? "curl --location-trusted follows the redirect with the token"
+            : "curl -L follows the redirect");
     const int status = send_error(
         request, &(struct http_response){.status = 307, .location = location},
         detail);
@@ -338,14 +340,18 @@ int respond_failure(struct http_request *request,
         return respond_error(request, 503,
                              reason_or(outcome, "too busy: nothing was done"));
     case REQUEST_SUPERSEDED:
-        return respond_error(request, 503,
-                             "another leader took over: nothing was done");
+        return respond_error(
+            request, 503,
+            "another leader took over: the leader changed before the request "
+            "was committed, so nothing was done; try again");
     case REQUEST_STOPPING:
         return respond_error(request, 503, "shutting down: nothing was done");
     case REQUEST_CONFLICT:
-        return respond_error(request, 409,
-                             reason_or(outcome, "another such request is under "
-                                                "way: nothing was done"));
+        return respond_error(
+            request, 409,
+            reason_or(outcome, "another such request is under way: the request "
+                               "conflicts with an operation in progress, so "
+                               "nothing was done; try again later"));
     case REQUEST_UNREACHABLE:
         return respond_error(
             request, 502,
@@ -356,13 +362,16 @@ int respond_failure(struct http_request *request,
     case REQUEST_FAILED:
         return respond_error(
             request, 503,
-            reason_or(outcome, "it was tried, and given up: nothing changed"));
+            reason_or(outcome,
+                      "it was tried, and given up: the server could not "
+                      "complete the request, and nothing changed"));
     case REQUEST_DONE:
         /* Unreachable, because this function is called only for failed
          * requests. If a bug leads here, the client gets a 500. */
         break;
     }
-    return respond_error(request, 500,
-                         "an outcome nobody expects: this is a bug in the "
-                         "server; please report it");
+    return respond_error(
+        request, 500,
+        "an outcome nobody expects: the request ended with an unexpected "
+        "result. This is a bug in the server; please report it");
 }

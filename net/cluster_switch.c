@@ -75,7 +75,8 @@ const char *net_switch_send_request(struct net *net, struct net_peer *peer)
 const char *net_switch_on_declined(struct net_peer *peer)
 {
     peer->declined = true;
-    return "the peer declined to leave its cluster and join this one";
+    return "the peer belongs to another cluster, and declined to leave it and "
+           "join this one";
 }
 
 /* ---- Handling a request to leave our cluster and join another ------------ */

@@ -24,10 +24,11 @@ const char net_reason_wrong_server[] =
 const char net_reason_foreign_cluster[] =
     "the peer is a member of another cluster";
 const char net_reason_other_machine[] =
-    "the peer runs a state machine with a different name";
+    "the peer runs a different state machine: check that both servers set the "
+    "same .machine_name";
 const char net_reason_key_required[] =
-    "the peer requires a TLS key: copy the 'link KEY' lines of its secrets "
-    "file to this server";
+    "the peer requires a TLS key: copy the 'link KEY' lines from its secrets "
+    "file to this server's";
 const char net_reason_wrong_port[] =
     "not raftd's peer protocol: if this is the peer's HTTP address, use its "
     "Raft address";

@@ -21,10 +21,11 @@ static const char *check_server_ids(const struct net *net,
         return net_reason_self;
     }
     if (to != RAFT_NO_SERVER && to != net->self.server_id) {
-        snprintf(
-            text, NET_REASON_BYTES,
-            "server %016llx expected to reach server %016llx at this address",
-            (unsigned long long)frame->hello.server_id, (unsigned long long)to);
+        snprintf(text, NET_REASON_BYTES,
+                 "server %016llx tried to reach server %016llx at this "
+                 "address, but this server has a different id",
+                 (unsigned long long)frame->hello.server_id,
+                 (unsigned long long)to);
         return text;
     }
     return NULL;

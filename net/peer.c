@@ -182,8 +182,8 @@ const char *net_peer_on_frame(struct net *net, struct net_peer *peer,
                               const struct frame *frame)
 {
     if (frame->type == FRAME_HELLO && frame->route.to == RAFT_NO_SERVER) {
-        return "another process with this server's id is already connected to "
-               "the peer";
+        return "the peer is already connected to a server with this id: check "
+               "for a copied data directory";
     }
     if (frame->route.to == net->self.server_id) {
         if (frame->type == FRAME_HELLO) {

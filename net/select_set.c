@@ -8,7 +8,8 @@
 #include <stdlib.h>
 
 _Static_assert(sizeof(fd_set) * CHAR_BIT == FD_SETSIZE,
-               "an array of fd_sets must be one contiguous bitmap");
+               "unsupported platform: this file needs an fd_set to be exactly "
+               "FD_SETSIZE bits, so that an array of them forms one bitmap");
 
 void net_select_clear(struct net_select_set *set)
 {

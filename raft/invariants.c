@@ -62,7 +62,8 @@ static void check_snapshot(const struct raft *r)
     raft_assert_or(raft_log_has(&r->log, s->last_index, s->last_term),
                    "the log conflicts with the snapshot's last entry");
     raft_assert_or(s->config.index <= s->last_index,
-                   "the snapshot's configuration is newer than its last entry");
+                   "the snapshot's configuration comes from an entry that the "
+                   "snapshot does not cover");
     raft_assert_or(r->receiving.bytes_stored <= r->receiving.file_bytes,
                    "received more bytes than the snapshot contains");
 }
@@ -117,8 +118,8 @@ static void check_progress(const struct raft_state_before *old,
     }
     if (old->voted_for != RAFT_NO_SERVER) {
         raft_assert_or(old->voted_for == r->voted_for,
-                       "Fig3:ES: Election Safety is violated: the vote changed "
-                       "within a term");
+                       "Fig3:ES: Election Safety is violated: this server "
+                       "changed its vote within a term");
     }
     if (old->role == RAFT_LEADER) {
         raft_assert_or(raft_log_has(&r->log, old->last_index, old->last_term),

@@ -19,7 +19,7 @@ static const bool arrow[3][3] = {
 void raft_set_role(struct raft *r, enum raft_role to)
 {
     raft_assert_or(arrow[r->role][to],
-                   "Figure 4 does not allow this role transition");
+                   "Figure 4 of the Raft paper forbids this change of role");
     r->role = to;
     r->pre_voting = false;
 }

@@ -129,8 +129,9 @@ static const char *parse_line(struct secrets *secrets, char *line)
             return parse_token(secrets, (enum http_role)role, words);
         }
     }
-    return "expected 'link KEY', 'admin NAME TOKEN' or 'write|read NAME TOKEN "
-           "[PREFIX]'";
+    return "expected a key for connections between servers ('link KEY'), or a "
+           "client's token ('admin NAME TOKEN' or 'write|read NAME TOKEN "
+           "[PREFIX]')";
 }
 
 /* ---- Parsing the file ---------------------------------------------------- */
@@ -221,21 +222,23 @@ int secrets_print_new(FILE *out)
         (status.st_mode & 07) != 0) {
         (void)fchmod(fileno(out), 0600);
     }
-    fprintf(out,
-            "# Keys and tokens for authentication. Give every server the same "
-            "file:\n"
-            "#   raftd --secrets FILE ...\n"
-            "# A server reloads the file when it changes.\n"
-            "#\n"
-            "#   link KEY                    the key for connections between "
-            "servers\n"
-            "#   admin NAME TOKEN            a token that a client presents, "
-            "as in\n"
-            "#   write NAME TOKEN [PREFIX]     curl -u NAME:TOKEN ...\n"
-            "#   read NAME TOKEN [PREFIX]    PREFIX limits a token to keys "
-            "with that prefix\n\n"
-            "link " SECRET "admin ops " SECRET,
-            bits[0], bits[1], bits[2], bits[3], bits[4], bits[5], bits[6],
-            bits[7]);
+    fprintf(
+        out,
+        "# Keys and tokens for authentication. Give every server the same "
+        "file:\n"
+        "#   raftd --secrets FILE ...\n"
+        "# A server reloads the file when it changes.\n"
+        "#\n"
+        "#   link KEY                    the key for connections between "
+        "servers\n"
+        "#   admin NAME TOKEN            a token that allows every request\n"
+        "#   write NAME TOKEN [PREFIX]   a token that allows reading and "
+        "writing keys\n"
+        "#   read NAME TOKEN [PREFIX]    a token that allows only reading\n"
+        "#\n"
+        "# PREFIX limits a token to the keys with that prefix.\n"
+        "# A client presents its token like this: curl -u NAME:TOKEN ...\n\n"
+        "link " SECRET "admin ops " SECRET,
+        bits[0], bits[1], bits[2], bits[3], bits[4], bits[5], bits[6], bits[7]);
     return fflush(out) == 0 && !ferror(out) ? 0 : -1;
 }

@@ -146,12 +146,11 @@ static void narrate_outdated_log(const struct step *step, const char *request)
             "not.",
             from, request, from);
     } else if (rv->last_log_term < step->after->last_term) {
-        NARRATE(
-            step, SENTENCE_MAJOR,
-            "@ reject(s) S%llu's %s: S%llu's last entry is from term %llu, but "
-            "the voter's is from term %llu.",
-            from, request, from, (ull)rv->last_log_term,
-            (ull)step->after->last_term);
+        NARRATE(step, SENTENCE_MAJOR,
+                "@ reject(s) S%llu's %s: S%llu's last entry is from term %llu, "
+                "but the voter's is from the later term %llu.",
+                from, request, from, (ull)rv->last_log_term,
+                (ull)step->after->last_term);
     } else {
         NARRATE(
             step, SENTENCE_MAJOR,
@@ -175,8 +174,8 @@ static void narrate_vote(const struct step *step)
          * two rules: adopting newer terms (ALL_2), or rejecting older terms
          * (RV_1). */
         NARRATE(step, SENTENCE_MINOR,
-                "@ vote(s) for S%llu while in term %llu, although the "
-                "request is for term %llu.",
+                "@ vote(s) for S%llu while in term %llu, although the request "
+                "is for term %llu. Raft's rules normally prevent this.",
                 from, (ull)step->after->current_term, (ull)rv->asked_term);
     } else if (has_rule(step, RV_2, true)) {
         NARRATE(step, SENTENCE_MINOR, "@ vote(s) for S%llu in term %llu.", from,
@@ -196,8 +195,8 @@ static void narrate_vote(const struct step *step)
     } else if (has_rule(step, PV_2, false) &&
                rv->asked_term > step->after->current_term) {
         NARRATE(step, SENTENCE_MINOR,
-                "@ reject(s) S%llu's PreVote: an earlier vote is still being "
-                "written to disk.",
+                "@ reject(s) S%llu's PreVote: a server grants no PreVote while "
+                "it is writing a vote to disk.",
                 from);
     } else if (has_rule(step, RV_1, true) || has_rule(step, PV_2, false)) {
         NARRATE(step, SENTENCE_MINOR,
@@ -205,7 +204,8 @@ static void narrate_vote(const struct step *step)
                 request, (ull)step->after->current_term);
     } else if (has_rule(step, MB_8, true) && step->after->leader_id != 0) {
         NARRATE(step, SENTENCE_MINOR,
-                "@ ignore(s) S%llu's %s: S%llu was recently active as leader.",
+                "@ ignore(s) S%llu's %s: the current leader, S%llu, was "
+                "recently active.",
                 from, request, (ull)step->after->leader_id);
     } else if (has_rule(step, MB_8, true)) {
         NARRATE(step, SENTENCE_MINOR,
@@ -353,13 +353,12 @@ static void narrate_append_reply(const struct step *step)
      * entry without this leader knowing. */
     if (has_rule(step, CM_1, false) &&
         after->majority_index > step->before->majority_index) {
-        NARRATE(
-            step, SENTENCE_MAJOR,
-            "@ does not count entry %llu as committed yet: a majority has it, "
-            "but it is from term %llu, not the current term %llu.",
-            (ull)after->majority_index,
-            (ull)server_state_entry(after, after->majority_index)->term,
-            (ull)after->current_term);
+        NARRATE(step, SENTENCE_MAJOR,
+                "@ does not count entry %llu as committed yet: a majority has "
+                "it, but it is from term %llu, not the current term %llu.",
+                (ull)after->majority_index,
+                (ull)server_state_entry(after, after->majority_index)->term,
+                (ull)after->current_term);
     }
 }
 
@@ -382,11 +381,10 @@ static void narrate_membership_change(const struct step *step)
     char members[SERVER_SET_TEXT_BYTES];
 
     if (has_rule(step, MB_3, true)) {
-        NARRATE(
-            step, SENTENCE_MAJOR,
-            "@ first replicates its log to %s: a new server is a non-voting "
-            "learner until it has caught up.",
-            server_set_text(learners_of(after), members));
+        NARRATE(step, SENTENCE_MAJOR,
+                "@ replicates its log to %s before it changes the voters: a "
+                "new server is a non-voting learner until it has caught up.",
+                server_set_text(learners_of(after), members));
     }
     if (after->voters == before->voters &&
         after->new_voters == before->new_voters) {
@@ -398,11 +396,10 @@ static void narrate_membership_change(const struct step *step)
                 "consensus, decisions need majorities of both C_old and C_new.",
                 server_set_text(after->new_voters, members));
     } else {
-        NARRATE(
-            step, SENTENCE_MAJOR,
-            "@ appends C_new: C_old,new is committed, and the voters are now "
-            "%s.",
-            server_set_text(after->voters, members));
+        NARRATE(step, SENTENCE_MAJOR,
+                "@ appends C_new, because C_old,new is committed: the voters "
+                "are now %s.",
+                server_set_text(after->voters, members));
     }
 }
 
@@ -425,10 +422,11 @@ static void narrate_client_requests(const struct step *step)
                 (ull)step->after->current_term);
     } else if (has_rule(step, LS_1, true)) {
         NARRATE(step, SENTENCE_MINOR,
-                "@ needs no heartbeat round for the read: its lease is valid.");
+                "@ needs no heartbeat round for the read: it holds a lease, "
+                "during which no other leader can be elected.");
     } else if (has_rule(step, CL_4, false)) {
         NARRATE(step, SENTENCE_MINOR,
-                "@ checks with a heartbeat round that it is still the leader "
+                "@ sends heartbeats to confirm that it is still the leader "
                 "before it serves the read (ReadIndex).");
     }
 }

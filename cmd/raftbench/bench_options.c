@@ -62,9 +62,9 @@ static const struct option_spec specs[] = {
      .argument = "MS",
      .group = servers,
      .help = "Time out each request after this many milliseconds, including "
-             "redirects. If you give this option, it also replaces the overall "
-             "time limits of --find-leader (10 s), --await-ready (60 s) and "
-             "--first-write (60 s).",
+             "redirects. This option also sets how long three modes wait in "
+             "total: --find-leader (otherwise 10 s), --await-ready and "
+             "--first-write (otherwise 60 s).",
      .type = OPTION_U32,
      .destination = &settings.load.timeout_ms,
      .default_text = "5000",
@@ -91,8 +91,9 @@ static const struct option_spec specs[] = {
     {.name = "duration",
      .argument = "S",
      .group = load,
-     .help = "Measure for this many seconds. When measuring the machine's own "
-             "speed (--ceilings), the default is 1 second per measurement.",
+     .help = "Measure for this many seconds. With --ceilings, which benchmarks "
+             "the machine itself, each measurement takes 1 second unless you "
+             "give this option.",
      .type = OPTION_U32,
      .destination = &settings.duration_s,
      .default_text = "10",
@@ -258,16 +259,16 @@ static const struct option_spec specs[] = {
     {.name = "figure",
      .argument = "NUMBER,UNIT",
      .group = instead,
-     .help = "Print this number, measured by another tool, as a row in "
-             "raftbench's table of results.",
+     .help = "Measure nothing, and print NUMBER and UNIT as a row of results. "
+             "Use this to add another tool's measurement to raftbench's table.",
      .type = OPTION_STRING,
      .destination = &settings.figure},
 
     {.name = "label",
      .argument = "TEXT",
      .group = output,
-     .help = "Show this label in the table of results. It applies to a load "
-             "test and to a number given with --figure.",
+     .help = "Use TEXT as the name of the result row that a load test or "
+             "--figure prints.",
      .type = OPTION_STRING,
      .destination = &settings.label},
     {.name = "json",

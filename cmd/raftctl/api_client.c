@@ -415,10 +415,10 @@ static int report_http_error(const struct ctl *c, const struct call *call)
     const int http_status = call->reply.headers.status;
     const char *detail =
         call->retries ? c->text : ctl_display_string(c->json, "detail");
-    const char *hint =
-        http_status == 401
-            ? "; with raftctl, pass the servers' secrets file as --secrets FILE"
-            : "";
+    const char *hint = http_status == 401
+                           ? "; to give raftctl a token, pass the servers' "
+                             "secrets file as --secrets FILE"
+                           : "";
 
     return ctl_fail(c, exit_status_for(http_status, call->change != NULL),
                     "%s responded with status %d: %s%s", call->from,

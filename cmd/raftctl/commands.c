@@ -16,8 +16,8 @@
 #define COMMANDS_HELP                                                         \
     "Commands:\n"                                                             \
     "  status                 show each member's role, term and progress\n"   \
-    "  why [INDEX]            explain why the cluster is waiting;\n"          \
-    "                         with INDEX, why that log entry is waiting\n"    \
+    "  why [INDEX]            explain what the cluster is waiting for;\n"     \
+    "                         with INDEX, why that entry is uncommitted\n"    \
     "  log FILE...            print the entries in a server's log-* files\n"  \
     "  member                 list the members with IDs and addresses\n"      \
     "  member add HOST:PORT   add the server with this Raft address\n"        \
@@ -49,7 +49,8 @@
     "  75  the lock was not acquired (lock --try or lock --timeout)\n"    \
     "  76  the lock was lost while COMMAND was running\n"                 \
     "\n"                                                                  \
-    "If the lock was not lost, \"lock\" exits with the status of COMMAND.\n"
+    "If \"raftctl lock\" holds the lock until COMMAND ends, it exits\n"   \
+    "with the status of COMMAND.\n"
 
 static const struct command {
     const char *name;

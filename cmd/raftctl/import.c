@@ -322,10 +322,10 @@ static int write_entries(const struct import *import)
          e = e->next) {
         status = ctl_put_pair(import->ctl, &e->pair);
         if (status != CTL_OK && e != import->entries) {
-            return fail_in_entry(import, e, CTL_OUTCOME_UNKNOWN,
-                                 "the import stopped here",
-                                 "all earlier entries were written, and it is "
-                                 "safe to import the file again");
+            return fail_in_entry(
+                import, e, CTL_OUTCOME_UNKNOWN, "the import stopped here",
+                "the file's entries before this one were written, and it is "
+                "safe to import the file again");
         }
     }
     return status;

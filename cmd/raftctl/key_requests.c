@@ -206,8 +206,8 @@ static int write_without_session(struct ctl *c, const char *request)
     }
     if (status == CTL_OUTCOME_UNKNOWN) {
         return ctl_fail(c, status,
-                        "no response: the write may or may not happen; to find "
-                        "out, run \"raftctl get\"");
+                        "no response: the write may or may not take effect; to "
+                        "check the key, run \"raftctl get\"");
     }
     c->text[strcspn(c->text, "\n")] = '\0';
     return ctl_fail(c, CTL_REJECTED, "the server rejected the write: %s",

@@ -79,9 +79,9 @@ static void warn_about_prefix(const struct ctl *c, const char *prefix)
 
     if (is_empty && *prefix == '/') {
         (void)ctl_fail(c, CTL_OK,
-                       "warning: no key begins with \"%s\". A leading slash is "
-                       "part of the key: leave it out, or omit the prefix if "
-                       "you want all keys",
+                       "warning: no key begins with \"%s\". The leading slash "
+                       "counts as part of the prefix: try again without the "
+                       "slash, or give no prefix to list all keys",
                        prefix);
     } else if (c->as_json && is_empty && *prefix != '\0') {
         (void)ctl_fail(c, CTL_OK,
@@ -90,8 +90,8 @@ static void warn_about_prefix(const struct ctl *c, const char *prefix)
                        prefix);
     } else if (c->as_json && strcmp(prefix, "/") == 0) {
         (void)ctl_fail(c, CTL_OK,
-                       "warning: only keys that begin with \"/\" were "
-                       "exported: to export all keys, omit the prefix");
+                       "warning: the prefix \"/\" matches only keys that begin "
+                       "with a slash: to export all keys, omit the prefix");
     }
 }
 

@@ -201,8 +201,8 @@ static const char *describe_loss(enum lock_state state)
 {
     switch (state) {
     case LOCK_FREE:
-        return "the lock's key was deleted or released, or the session that "
-               "held it has ended";
+        return "another client released the lock or deleted its key, or "
+               "raftctl's session with the cluster has ended";
     case LOCK_TAKEN:
         return "another session now holds the lock";
     case LOCK_NO_SESSION:
@@ -274,7 +274,8 @@ static void stop_renewer(struct renewer *renewer)
 
 /* ---- Running the job ----------------------------------------------------- */
 
-static const char lease_expired[] = "its session could not be renewed in time";
+static const char lease_expired[] =
+    "raftctl could not renew its session with the cluster in time";
 static const char was_suspended[] =
     "raftctl was suspended for too long to renew the lock; a longer --ttl "
     "allows longer suspensions";
@@ -425,9 +426,9 @@ static void release_after_job(const struct ctl *c, struct lock *lock)
                        lock->key, lock->error);
     } else if (lock->state == LOCK_OURS && lock->holds_data) {
         (void)ctl_fail(c, CTL_OK,
-                       "%s was written while it was locked, so it now stores a "
-                       "value. raftctl refuses to lock a key that stores a "
-                       "value: next time, use a separate key for the lock",
+                       "the lock was released, but a client stored a value in "
+                       "its key, %s. raftctl refuses to lock a key that stores "
+                       "a value: next time, use a separate key for the lock",
                        lock->key);
     }
 }

@@ -131,12 +131,14 @@ static bool check_new_quorum(const struct ctl *c, const cJSON *members)
             separator = ", ";
         }
     }
-    fputs("\nNo majority of the new members is reachable, so the cluster will "
-          "reject this\n"
-          "change unless you add --force. After a forced change, writes fail "
-          "until enough\n"
-          "members are back. If they never return, the only way to recover is\n"
-          "raftd --force-new-cluster, which may lose writes.\n",
+    fputs("\nAfter this change, too few members would be reachable to form a "
+          "majority, so\n"
+          "the cluster will reject the change unless you add --force. After a "
+          "forced\n"
+          "change, writes fail until enough members are back. If they never "
+          "return, you\n"
+          "must rebuild the cluster with raftd --force-new-cluster, which may "
+          "lose writes.\n",
           c->out);
     return false;
 }

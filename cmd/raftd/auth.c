@@ -32,9 +32,10 @@ static bool read_file(struct raftd *raftd, char *reason, size_t bytes)
     if (new.acl_count > 0 && new.key_count == 0 &&
         !endpoint_is_loopback(options->server.raft_listen)) {
         snprintf(reason, bytes,
-                 "%s has tokens but no link key, so anyone who can reach "
-                 "-raddr %s could join and receive the tokens: add the \"link "
-                 "KEY\" line that raftd --new-secrets prints",
+                 "%s has tokens but no key for connections between servers, so "
+                 "anyone who can reach the Raft address %s could join and "
+                 "receive the tokens: add the \"link KEY\" line that raftd "
+                 "--new-secrets prints",
                  options->secrets, options->server.raft_listen);
         return false;
     }
@@ -49,17 +50,17 @@ static void warn_if_insecure(const struct raftd *raftd)
     const struct secrets *secrets = &auth->secrets;
 
     if (S_ISREG(auth->read.st_mode) && (auth->read.st_mode & 07) != 0) {
-        log_event(LOG_WARN, "secrets: any user of this machine may read or "
-                            "change the file: restrict it with chmod o=");
+        log_event(LOG_WARN, "any user of this machine may read or change the "
+                            "--secrets file: run 'chmod o-rwx' on the file");
     }
     if (secrets->may_be_truncated) {
         log_event(LOG_WARN, "secrets: the file may be truncated: its last line "
                             "does not end with a newline");
     }
     if (secrets->key_count > 0 && secrets->key_count < secrets->links.count) {
-        log_event(LOG_WARN,
-                  "secrets: the line 'link open' lets servers connect without "
-                  "a key: delete it once all servers have the key");
+        log_event(LOG_WARN, "the line 'link open' in the --secrets file lets "
+                            "servers connect without a key: delete that line "
+                            "once every server's file has the 'link KEY' line");
     }
 }
 

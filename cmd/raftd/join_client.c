@@ -89,8 +89,8 @@ uint8_t *join_client_send(const struct join_client *join_client,
     }
     free(response);
     snprintf(reason, JOIN_CLIENT_REASON_BYTES,
-             "no HTTP response: if this is the server's Raft address, use its "
-             "-haddr instead");
+             "no HTTP response: check that -join gives a member's HTTP address "
+             "(its -haddr), not its Raft address");
     return NULL;
 }
 
@@ -138,8 +138,8 @@ static bool parse_join_response(const uint8_t *response, size_t byte_count,
      * not belong to a cluster yet, so it cannot add us to one. */
     if (strncmp(sentence, "blank: ", 7) == 0) {
         snprintf(reason, bytes,
-                 "that server has no cluster either: to create a cluster, "
-                 "start one server with -bootstrap");
+                 "the server given in -join does not belong to a cluster yet: "
+                 "to create a cluster, start one server with -bootstrap");
         return false;
     }
     /* Status 401 means that our request had no valid token. The error text in
@@ -258,7 +258,7 @@ static void attempt_join(struct join_client *join_client, const char *body)
     if (join_client->accepted_count > MAX_ACCEPTS_WITHOUT_LEADER) {
         snprintf(reason, sizeof reason,
                  "the join request was accepted, but no leader has contacted "
-                 "this server at %.60s",
+                 "this server at its Raft address, %.60s",
                  join_client->raft_address);
     }
     set_last_reason(reason);
@@ -315,8 +315,8 @@ int join_client_start(struct join_client *join_client)
     log_begin(&line, LOG_INFO,
               atomic_load(&join_client->probe_cluster_id) == 0
                   ? "asking to join a cluster"
-                  : "looking for other clusters that were restored from the "
-                    "same data");
+                  : "checking that no other server has restored a second "
+                    "cluster from the same data");
     log_text(&line, "asked", join_client->addresses);
     log_text(&line, "as", join_client->name);
     log_text(&line, "raft", join_client->raft_address);

@@ -14,8 +14,8 @@ enum { CLOSE_S = 1 };
 _Static_assert(HTTP_SHUTDOWN_PEERS_MS + STOP_TRANSFER_MS + STOP_DRAIN_MS +
                        CLOSE_S * 1000 + 200 <=
                    3000,
-               "the shutdown timeouts are too long: they must total at most "
-               "2.8 s, so that POST /shutdown finishes within 3 s");
+               "reduce the timeouts in this sum: they must total at most 2.8 "
+               "s, so that POST /shutdown finishes within 3 s");
 
 static volatile sig_atomic_t exit_code = EXIT_SUCCESS;
 

@@ -19,20 +19,21 @@ const struct server_advice raftd_advice = {
     .address_setting = "-raddr",
     .peers_setting = "--peers",
     .to_bootstrap = "start it with -bootstrap",
-    .to_join =
-        "start this server with -join HOST:PORT, or add it with PUT /cluster",
+    .to_join = "start this server with -join HOST:PORT (a member's HTTP "
+               "address), or add it with PUT /cluster",
     .to_add = "PUT /cluster on that cluster",
     .join_flag = "-join",
     .force_option = "?force",
     .corrupt = "the data directory is corrupt",
     .to_recover =
         "if a majority of the voters is intact, start this server with an "
-        "empty directory as a new member (docs/membership.md), never with an "
-        "older copy of its data; if the majority is lost, or this was the only "
-        "voter, run raftd --force-new-cluster to see what can be recovered",
+        "empty directory as a new member (docs/membership.md). Never start it "
+        "from an older copy of its data. If the majority is lost, or this was "
+        "the only voter, run raftd --force-new-cluster to see what can be "
+        "recovered",
     .if_majority_lost = "",
-    .too_few_threads =
-        "cannot start enough threads: raise the limit or lower --http-workers"};
+    .too_few_threads = "cannot start enough threads: raise the system's limit "
+                       "on threads, or lower --http-workers"};
 
 /* ---- HTTP ---------------------------------------------------------------- */
 
@@ -164,9 +165,10 @@ static void log_ignored_flags(const struct raftd *raftd)
 
     if (options->bootstrap_requested || options->server.peer_count > 0 ||
         (options->server.join[0] != '\0' && !raftd->join_client.started)) {
-        log_event(LOG_INFO, "the data directory already belongs to a cluster; "
-                            "-bootstrap, -join and --peers are ignored, except "
-                            "to locate that cluster's members");
+        log_event(LOG_INFO,
+                  "the data directory already belongs to a cluster; "
+                  "--bootstrap, --join and --peers cannot change the cluster, "
+                  "and their addresses serve only to find its members");
     }
 }
 

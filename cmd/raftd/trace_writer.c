@@ -49,7 +49,8 @@ static void give_up(struct trace *t, const char *cause)
     struct log_line line;
 
     log_begin(&line, LOG_WARN,
-              "stopped writing the trace; the server keeps running");
+              "stopped writing the --trace recording because of an error; the "
+              "server keeps running");
     log_text(&line, "error", cause);
     log_end(&line);
     trace_close(t);
@@ -180,7 +181,8 @@ void trace_step(struct raftd *raftd, const struct raft_input *in,
         if (write_all(t) && next_part(t) &&
             !trace_encode_image(&t->bytes, net_time_us(), core,
                                 in->type == RAFT_IN_START)) {
-            give_up(t, "out of memory, or the Raft log is larger than 128 MiB");
+            give_up(t, "cannot copy the Raft log into a new trace file: out of "
+                       "memory, or the log exceeds the limit of 128 MiB");
         }
         t->image_bytes = (int64_t)t->bytes.used;
         return;
@@ -197,7 +199,7 @@ void trace_step(struct raftd *raftd, const struct raft_input *in,
 void trace_flush(struct trace *t)
 {
     if (t->on && write_all(t) && t->written - t->image_bytes > MAX_PART_BYTES) {
-        give_up(t, "the trace file reached its size limit before a snapshot "
-                   "could be taken");
+        give_up(t, "the trace file reached its size limit: a new file starts "
+                   "only after a snapshot, and none was taken in time");
     }
 }

@@ -123,8 +123,9 @@ static void fill_specs(struct option_spec specs[SPEC_COUNT],
         {.name = "up-to",
          .argument = "TOPIC",
          .group = "Searches",
-         .help = "With --random: test only this Raft feature and those that "
-                 "come before it in the list of choices.",
+         .help =
+             "With --random: test only the Raft features up to and including "
+             "TOPIC, in the order in which the choices are listed.",
          .type = OPTION_ENUM,
          .destination = &arguments->up_to,
          .choices = levels,
@@ -207,10 +208,10 @@ static const char *find_conflict(const struct arguments *arguments,
     } conflict[] = {
         {cluster_plugin != NULL &&
              (arguments->explore || arguments->worlds || arguments->replay),
-         "--explore, --worlds and --replay do not test your state machine; use "
-         "--random or a scenario file"},
-        {mode_count > 1, "give only one of these: scenario files, --random, "
-                         "--explore, --worlds"},
+         "--explore, --worlds and --replay do not run the state machine that "
+         "this program tests; use --random or a scenario file"},
+        {mode_count > 1, "choose only one mode: playing scenario files, "
+                         "--random, --explore or --worlds"},
         {given->seeds && !arguments->random, "--seeds requires --random"},
         {given->inputs && !arguments->random, "--events requires --random"},
         {given->jobs && !arguments->random, "--jobs requires --random"},

@@ -238,8 +238,8 @@ static void compare_output(struct plugin_state *plugin_state, size_t copy_index,
     } else if (output.hash != expected->hash && loaded > 0) {
         checker_fail(plugin_state->checker, "incomplete snapshot",
                      "S%zu loaded the snapshot of entry %llu. At entry %llu, "
-                     "its %s gave \"%.40s\" instead of \"%.40s\". Check that "
-                     "save() and load() keep every field.%s",
+                     "its %s gave \"%.40s\", but \"%.40s\" without a snapshot. "
+                     "Check that save() and load() keep every field.%s",
                      copy_index + 1, (ull)loaded, (ull)index,
                      callback_names[callback], output.text, expected->text,
                      current_trial->machine->hold ? " Also check hold()." : "");
@@ -306,8 +306,8 @@ static void check_reads(struct plugin_state *plugin_state, size_t copy_index,
         if (wrong != NULL && copy_index == COPY_READ) {
             checker_fail(
                 plugin_state->checker, output.text,
-                "your wrong() check reported this after entry %llu. No crash "
-                "or snapshot was involved. Look for the bug in apply()",
+                "your wrong() callback returned this text after entry %llu. No "
+                "crash or snapshot was involved. Look for the bug in apply()",
                 (ull)index);
         }
         compare_output(plugin_state, copy_index, index, OUTPUT_WRONG, output);
@@ -546,9 +546,9 @@ static void on_crashed(struct cluster *cluster)
         snprintf(property, sizeof(property), "a crash in %s",
                  cluster->plugin_state->running_callback);
         checker_fail(cluster->checker, property,
-                     "run the scenario in a debugger to find the crash.%s",
+                     "replay the failing scenario in a debugger.%s",
                      current_trial->machine->save == NULL
-                         ? " Pointers in your state require save() and load()."
+                         ? " If your state has pointers, add save() and load()."
                          : "");
     }
 }

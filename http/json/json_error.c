@@ -67,10 +67,11 @@ static const char *shell_advice(const uint8_t *first, const uint8_t *at)
         text[strspn(text, "'[")] == '{' && strchr(text, ':') != NULL &&
         strchr(text, '"') == NULL && *describe_lookalike(at) == 0;
 
-    return lost_quotes ? "; cmd.exe and PowerShell before 7.3 drop double "
-                         "quotes: put a backslash before each; in cmd.exe, "
-                         "enclose the body in double, not single, quotes"
-                       : "";
+    return lost_quotes
+               ? "; cmd.exe and PowerShell before 7.3 remove double quotes, so "
+                 "put a backslash before each one. In cmd.exe, also enclose "
+                 "the body in double quotes instead of single quotes"
+               : "";
 }
 
 const char *json_format_error(const struct json_error *error,

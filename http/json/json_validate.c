@@ -162,7 +162,8 @@ static bool scan_code_point(struct scan *scan)
     }
     return reject(scan, 400,
                   "half a surrogate pair in a string: a \\u escape from D800 "
-                  "to DFFF needs its other half; write the character itself");
+                  "to DFFF is valid only in a pair; write the character in "
+                  "UTF-8 instead of escaping it");
 }
 
 static bool scan_escape(struct scan *scan)

@@ -121,8 +121,8 @@ static void explain_no_leader(struct report *report)
                    (unsigned long long)raft->current_term + 1);
     } else if (raft_config_is_voter(&report->view->config, raft->id)) {
         add_reason(report, FLW_2,
-                   "this server is waiting to hear from a leader until its "
-                   "election timeout expires");
+                   "this server is waiting to hear from a leader, and will "
+                   "start an election if it times out");
     }
 }
 
@@ -146,12 +146,13 @@ static void explain_entry(struct report *report, raft_index index)
             "there is no entry %llu yet: the leader's log ends with entry %llu",
             (unsigned long long)index, (unsigned long long)raft->last_index);
     } else if (index <= raft->majority_index) {
-        add_reason(
-            report, CM_1,
-            "entry %llu is on a majority of disks, but an entry of an older "
-            "term is not committed by counting replicas (section 5.4.2): it "
-            "will commit together with the first entry of term %llu",
-            (unsigned long long)index, (unsigned long long)raft->current_term);
+        add_reason(report, CM_1,
+                   "entry %llu is on a majority of disks, but it is from an "
+                   "older term, so the leader may not commit it by counting "
+                   "replicas (section 5.4.2). It will commit together with the "
+                   "first entry of term %llu",
+                   (unsigned long long)index,
+                   (unsigned long long)raft->current_term);
     } else {
         for (size_t slot = 0; slot < RAFT_MAX_SLOTS; slot++) {
             has_it[slot] = index <= (view->config.members[slot].id == raft->id

@@ -159,10 +159,12 @@ int lab_put(struct http_request *request)
         !read_number(json, "paused", 1, &paused) ||
         !read_number(json, "crash", 1, &crash) ||
         !read_cut(request, blocked_peers)) {
-        return respond_error(request, 400,
-                             "the body must be like {\"cut\":[\"node2\"],"
-                             "\"disk_ms\":200,\"paused\":false}: cut must list "
-                             "members, and disk_ms must be at most 60000");
+        return respond_error(
+            request, 400,
+            "the body must be like "
+            "{\"cut\":[\"node2\"],\"disk_ms\":200,\"paused\":false}: \"cut\" "
+            "must list the members to disconnect from, and the disk delay "
+            "\"disk_ms\" must be at most 60000");
     }
     for (size_t i = 0; i < RAFT_MAX_SLOTS; i++) {
         atomic_store(&lab->blocked_peers[i], blocked_peers[i]);

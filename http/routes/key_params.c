@@ -16,9 +16,10 @@ int key_decode(struct http_request *request, const char *from, size_t bytes,
     switch (url_decode(from, bytes, in_query, key->bytes, KV_MAX_KEY_BYTES,
                        &key->byte_count)) {
     case URL_BAD_ESCAPE:
-        return respond_error(request, 400,
-                             "a % in the key without two hexadecimal digits: "
-                             "write % itself as %25");
+        return respond_error(
+            request, 400,
+            "a % in the key without two hexadecimal digits: each % must be "
+            "followed by two hexadecimal digits; write a literal % as %25");
     case URL_NUL:
         return respond_error(request, 400,
                              "a key cannot hold a zero byte (%00)");
@@ -65,5 +66,6 @@ int respond_not_utf8(struct http_request *request)
 {
     return respond_error(request, 422,
                          "the key or its value is not UTF-8 text, which JSON "
-                         "needs: to read the raw bytes, use /key?key=K");
+                         "needs: to read the value as raw bytes, use "
+                         "/key?key=K, where K is the percent-encoded key");
 }

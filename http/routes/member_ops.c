@@ -235,7 +235,8 @@ int membership_remove(struct http_request *request, const char *name)
          * Tell the client that nothing was done. */
         result.outcome = REQUEST_BUSY;
         (void)snprintf(result.reason, sizeof(result.reason),
-                       "no answer in time: nothing was done");
+                       "no answer in time: this server could not confirm who "
+                       "the leader is, so nothing was done; try again");
     }
     if (result.outcome == REQUEST_DONE) {
         const enum member_lookup found =

@@ -104,5 +104,6 @@ int read_barrier_from_query(struct http_request *request, const struct key *key,
         }
     }
     return respond_error(request, 400,
-                         "level must be stale, default or consistent");
+                         "level must be stale, default or consistent: the "
+                         "?level= parameter sets the read's consistency level");
 }

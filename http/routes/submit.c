@@ -137,9 +137,9 @@ static void warn_of_ttl(const struct http_request *request)
         url_find_parameter(request->query, "ttl", &value, &bytes) > 0 &&
         !atomic_exchange(&http->warned_of_ttl, true)) {
         http->settings.warn(
-            "?ttl= is ignored, so the key will not expire: to make a key "
-            "expire, acquire it with a session that has a TTL and "
-            "Behavior=delete (see docs/http-api.md)");
+            "?ttl= is ignored, so the key will not expire: only client "
+            "sessions expire. Create a session with a TTL and Behavior=delete, "
+            "and write the key with ?acquire=SESSION (see docs/http-api.md)");
     }
 }
 
@@ -162,8 +162,10 @@ int submit_command(struct http_request *request, struct kv_command command,
                                &command.number)) {
         return respond_error(
             request, 400,
-            "Idempotency-Key is SESSION:NUMBER, with a session "
-            "of PUT /v1/session/create and a number from 1");
+            "Idempotency-Key is SESSION:NUMBER, with a session of PUT "
+            "/v1/session/create and a number from 1: in this header, SESSION "
+            "must be an id returned by PUT /v1/session/create, and NUMBER must "
+            "be 1 or higher");
     }
     const int status = encode_and_submit(request, &command, &result);
 
@@ -173,14 +175,17 @@ int submit_command(struct http_request *request, struct kv_command command,
     *outcome = (struct kv_outcome){result.result, result.index};
     switch (result.result) {
     case KV_SESSION_ENDED:
-        return respond_error(request, 409,
-                             "the session of Idempotency-Key has ended: "
-                             "nothing was done; create a new session");
+        return respond_error(
+            request, 409,
+            "the session of Idempotency-Key has ended: the session named in "
+            "the Idempotency-Key header no longer exists, so nothing was done; "
+            "create a new session");
     case KV_STALE_SEQUENCE:
         return respond_error(
             request, 409,
-            "this session has used a higher number since: the sequence number "
-            "in Idempotency-Key is out of date, so nothing was done now");
+            "this session has used a higher number since: the session has "
+            "already made a write with a higher sequence number than this "
+            "Idempotency-Key, so this request was not applied");
     default:
         break;
     }

@@ -173,7 +173,7 @@ static void check_disks(struct server *server)
          * adds_data() callback. Without that callback, the server cannot
          * recognize deletions, and rejects them like any other write. */
         snprintf(status->disk_full_reason, sizeof status->disk_full_reason,
-                 "no room on the disk of %s: %sfree disk space there", names,
+                 "no room on the disk of %s: %sfree up disk space there", names,
                  server->machine.adds_data != NULL ? "delete data, or " : "");
     }
     if (disk_space->rejects_writes != was_rejecting) {

@@ -105,8 +105,9 @@ int server_storage_failed(const struct server_advice *advice,
 
 int server_no_memory(void)
 {
-    (void)server_fail(EXIT_IO, "can't start", "out of memory",
-                      "free memory and start again");
+    (void)server_fail(
+        EXIT_IO, "can't start", "out of memory",
+        "make more memory available, then start the server again");
     last_error()->code = REPLICA_ERROR_NO_MEMORY;
     return EXIT_IO;
 }

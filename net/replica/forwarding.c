@@ -350,7 +350,7 @@ static void handle_reply(struct server *server, raft_server_id from,
         struct request_result *result = results_add_admin(
             server, release_slot(server, f), outcome,
             "too few servers have free disk space, so nothing was done; the "
-            "leader's log names them");
+            "leader's log messages say which disks are full");
 
         result->is_disk_full = true;
     } else {

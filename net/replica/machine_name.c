@@ -12,8 +12,8 @@
 #include "raft/storage/crc32c.h"
 
 _Static_assert((int)NET_MAX_MACHINE_NAME == (int)STORAGE_MAX_MACHINE_NAME,
-               "the handshake and the identity file must allow the same length "
-               "for a state machine's name");
+               "NET_MAX_MACHINE_NAME and STORAGE_MAX_MACHINE_NAME limit the "
+               "same name, so they must be equal");
 
 static bool is_set(const char *name)
 {
@@ -27,8 +27,8 @@ const char *machine_name_problem(const char *name)
 
     if (is_set(name) && (strlen(name) >= STORAGE_MAX_MACHINE_NAME ||
                          name[strspn(name, allowed)] != '\0')) {
-        return "is invalid: the name must have at most 24 characters, and only "
-               "letters, digits and .-_/ are allowed";
+        return "is invalid: the name may have at most 24 characters, each a "
+               "letter, digit, '.', '-', '_' or '/'";
     }
     return NULL;
 }

@@ -28,15 +28,15 @@ static const struct server_advice library_advice = {
     .peers_setting = ".servers",
     .to_bootstrap = "set .servers",
     .to_join = "call replica_add() on a member of the cluster",
-    .to_add = "replica_add() on one of its members",
+    .to_add = "replica_add() on a member of that cluster",
     .corrupt = "the data directory is corrupt or was written by a different "
                "build of this program",
-    .to_recover =
-        "run the build that wrote the directory. If the directory is corrupt "
-        "and the other servers still have a majority, start this server with "
-        "an empty directory and call replica_add() on one of them",
-    .if_majority_lost = "; if a majority lost their data directories, use "
-                        "replica_force_new_cluster() on a survivor",
+    .to_recover = "if another build of this program wrote the data, run that "
+                  "build. If the data is corrupt and the other servers still "
+                  "have a majority, start this server with an empty directory "
+                  "and call replica_add() on one of them",
+    .if_majority_lost = "; if a majority of the servers lost their data, use "
+                        "replica_force_new_cluster() on a surviving server",
     .too_few_threads = "too few threads: raise the system's limit on threads"};
 
 const char *replica_address_parse(const char *text, size_t length,
@@ -55,7 +55,8 @@ const char *replica_address_parse(const char *text, size_t length,
 
     return problem != NULL ? problem
            : length >= ADDRESS_BYTES || !endpoint_parse(address, &endpoint)
-               ? "is not host:port with a host name or an IPv4 address"
+               ? "must be host:port, where host is a host name or an IPv4 "
+                 "address"
                : NULL;
 }
 
@@ -141,8 +142,9 @@ static bool parse_servers(const char *list, struct server_options *to,
         at += length + (at[length] == ',');
     }
     if (to->peer_count > 0 && to->self_peer_index == SIZE_MAX) {
-        return reject_setting(reason, "address", to->raft_advertise,
-                              "is not among the servers listed in .servers");
+        return reject_setting(
+            reason, "address", to->raft_advertise,
+            "is not among the servers listed in the .servers setting");
     }
     /* If this server is the only one listed, it creates the cluster at once and
      * has no peers to wait for. */
@@ -173,7 +175,8 @@ static const char *check_required(const struct replica_settings *from)
     return m == NULL || from->directory == NULL || from->address == NULL
                ? "the settings .machine, .directory and .address are required"
            : m->state_bytes == 0 || m->apply == NULL
-               ? "the state machine must set state_bytes and apply()"
+               ? "the state machine's fields .state_bytes and .apply are "
+                 "required"
            : (m->save == NULL) != (m->load == NULL)
                ? "the state machine must have both save() and load(), or "
                  "neither"

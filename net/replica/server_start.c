@@ -63,10 +63,11 @@ static int check_machine_name(struct server *server)
     }
     if (!machine_name_fits_directory(options->machine_name, server->storage,
                                      options->directory, &error)) {
-        return server_fail(
-            EXIT_CORRUPT, "the data directory belongs to another program",
-            error.text,
-            "check that .directory and .machine_name are set correctly");
+        return server_fail(EXIT_CORRUPT,
+                           "the data directory belongs to another program",
+                           error.text,
+                           "in struct replica_settings, check .directory and "
+                           ".machine_name (the name of the state machine)");
     }
     return 0;
 }

@@ -83,7 +83,7 @@ static void warn_of_corrupt_snapshot(const struct storage_error *error)
     if (error != NULL) {
         log_begin(&line, LOG_WARN,
                   "a corrupt snapshot was set aside: no data is lost, because "
-                  "the log still has all of its entries");
+                  "the log still has every entry that the snapshot covered");
         log_text(&line, "error", error->text);
         log_end(&line);
     }
@@ -99,9 +99,10 @@ static void warn_of_torn_tail(const struct storage_torn_tail *torn)
             "discarded an incomplete or corrupt record at the end of the "
             "write-ahead log: harmless if a crash interrupted the write, "
             "but if the disk corrupted it, an acknowledged write may be lost");
-        log_text(&line, "next",
-                 "check the disk for errors, then read back the most recently "
-                 "written data to confirm that none was lost");
+        log_text(
+            &line, "next",
+            "check the disk for errors, then check that the last writes that "
+            "clients made before this server stopped are still present");
         log_text(&line, "file", torn->file);
         log_u64(&line, "offset", torn->offset);
         log_u64(&line, "bytes", torn->byte_count);

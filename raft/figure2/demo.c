@@ -147,7 +147,8 @@ int main(void)
     on_heartbeat_timeout(&servers[1]);
     run_network();
 
-    puts("4. A crash. S1 saves x=20, but crashes before anyone receives it.");
+    puts("4. A crash. S1 appends x=20 to its log, but crashes before sending "
+         "it.");
     on_client_command(&servers[1], 20);
     crash(1);
     run_network();

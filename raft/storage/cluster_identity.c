@@ -180,8 +180,8 @@ int storage_finalize_cluster_id(struct storage *s, struct storage_error *error)
     }
     if (s->state != IDENTITY_PROVISIONAL) {
         return fail_io(error, &s->disk, "identity",
-                       "cannot make the cluster id permanent: this server has "
-                       "no provisional cluster id",
+                       "cannot make the cluster id permanent: this server must "
+                       "first create or join a cluster",
                        EINVAL);
     }
     if (identity_write(s, &s->finalize_disk, s->identity.cluster_id,
@@ -218,7 +218,9 @@ int storage_switch_cluster(struct storage *s, uint64_t cluster_id,
      * left. Mark the storage as failed, so that nothing more is written to
      * them. */
     (void)fail_io(&left, &s->disk, "",
-                  "this server has switched to another cluster", ESTALE);
+                  "cannot use the old cluster's log and term, because this "
+                  "server has joined another cluster",
+                  ESTALE);
     (void)storage_failed(s, &left);
     return 0;
 }
@@ -241,12 +243,12 @@ int identity_check_not_forcing(const struct storage *s,
     }
     error->problem = STORAGE_EIO;
     error->errno_value = 0;
-    (void)snprintf(error->text, sizeof(error->text),
-                   "%.300s: an earlier attempt to force a new cluster was "
-                   "interrupted: run raftd --force-new-cluster again, or call "
-                   "replica_force_new_cluster() if this directory belongs to a "
-                   "program that uses the library",
-                   s->disk.path);
+    (void)snprintf(
+        error->text, sizeof(error->text),
+        "%.300s: an earlier attempt to force a new cluster was interrupted. "
+        "Run raftd --force-new-cluster again. If the directory belongs to your "
+        "own program, call replica_force_new_cluster() again instead",
+        s->disk.path);
     return -1;
 }
 
@@ -288,8 +290,9 @@ int storage_new_cluster_ready(struct storage *s, struct storage_error *error)
         s->queue.byte_count > 0) {
         return fail_io(
             error, &s->disk, "identity",
-            "cannot finish creating a new cluster from this directory: "
-            "recovery was not started, or the log is not ready",
+            "cannot finish creating a new cluster from this directory: call "
+            "storage_force_new_cluster() first, and make sure that the log is "
+            "loaded and is not being written",
             EINVAL);
     }
     /* First record in the "term" file where the WAL ends. Without that

@@ -183,8 +183,8 @@ static int check_unused(struct storage *s, struct storage_error *error)
 
     loaded_wal_free(&s->loaded);
     return is_used ? fail_corrupt(error, &s->disk, "identity", 0,
-                                  "the file is missing, but the directory "
-                                  "holds a log or a snapshot")
+                                  "the identity file is missing, but the "
+                                  "directory holds a log or a snapshot")
                    : 0;
 }
 

@@ -73,10 +73,10 @@ snapshot_file_reread(struct snapshot_file_writer *w,
         return NULL;
     }
     if (!w->is_received) {
-        (void)fail_io(
-            error, &w->disk, w->file.name,
-            "cannot read back a snapshot that was not received from a leader",
-            EINVAL);
+        (void)fail_io(error, &w->disk, w->file.name,
+                      "snapshot_file_reread() accepts only a snapshot that was "
+                      "received from a leader",
+                      EINVAL);
         return NULL;
     }
     return snapshot_check_received(w, error) == 0

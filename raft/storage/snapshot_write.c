@@ -226,10 +226,11 @@ static int check_rewritten(const struct snapshot_file_writer *w,
     if (!w->is_rewritten || w->metadata.checksum == w->rewritten_checksum) {
         return 0;
     }
-    return fail_corrupt(error, &w->disk, w->file.name, 0,
-                        "cannot repair the corrupt snapshot, because the "
-                        "rewritten snapshot differs from the original; a newer "
-                        "snapshot can replace it after the next write");
+    return fail_corrupt(
+        error, &w->disk, w->file.name, 0,
+        "cannot repair the corrupt snapshot: this server wrote it again, but "
+        "the checksum differs from the original's. After the next write, a "
+        "newer snapshot can replace the corrupt one");
 }
 
 /* Renames the snapshot file to its final name, and deletes older snapshots. If

@@ -183,8 +183,8 @@ static int fail_missing_entries(struct storage *s, uint32_t number,
 
         *error = s->corrupt_snapshot;
         (void)snprintf(error->text + length, sizeof(error->text) - length,
-                       "; without this snapshot, the log only starts at index "
-                       "%llu, so the earlier entries are missing",
+                       "; the log starts at index %llu, and the earlier "
+                       "entries were only in this corrupt snapshot",
                        (unsigned long long)header->first_index);
         return -1;
     }

@@ -4,7 +4,8 @@
 #
 #   file NAME TEXT    creates a file; TEXT is a printf format
 #   $ COMMAND         runs a command in the folder with those files; $T is tests/
-#   65 no such verb   the exit status and part of the output that are expected of
+#   65 no such command
+#                     the exit status and part of the output that are expected of
 #                     every command since the previous line of this kind
 #     another part    more text that the last command must print
 set -euo pipefail

@@ -33,7 +33,7 @@ like "twice in the list" "$(<"$work/refused")" "*\"$otherwise is a server that t
 the member list contains a duplicate; list each server only once\"*"
 like "instead of the one it has" "$(<"$work/refused")" \
     "*\"at $otherwise is a member that has another address: \
-this server is already a member under a different address; remove the member first, then add it at its new address\"*"
+the server that you are adding is already a member under another address; remove it first, then add it at its new address\"*"
 kill_node 2
 start_alone 2 # as before: what it has joined counts, not how it is started
 wait_until 10 is_ready 2 || fail "node 2 does not come back"
@@ -52,7 +52,7 @@ same "a write to node 3" "$status" 200
 change 1 1 3
 same "node 3 has taken a write" "$status" 502
 like "and the answer says so" "$body" "*${raft[3]} has a cluster of its own and stays in it: \
-a server that holds data or is adding members cannot join another cluster; \
+that server's cluster holds data or is adding members, so it cannot join this one; \
 restart it with an empty directory*"
 kill_node 3
 start_alone 3

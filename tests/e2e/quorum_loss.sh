@@ -63,14 +63,15 @@ same "with --peers: exit code" "$code" 64
 # ---- The majority is lost: which one is left? ---------------------------------------
 for i in 1 2 3; do kill_node "$i"; done
 losses="
-This would create a new cluster with a new id. Its only member is this server, at
+--force-new-cluster would create a new cluster with a new id. The only member
+would be this server, at
 *
 What may be lost:
 - Every write that the other members acknowledged but this server did not receive.
   This server cannot tell how many there are.
-What may appear:
+What may take effect unexpectedly:
 - Uncommitted entries at the end of this log become committed. These are writes
-  whose clients received status 503 or 504.
+  whose clients received an error (HTTP status 503 or 504).
 What cannot be undone:
 - The other members' data directories belong to the old cluster and cannot join
   the new one. Empty them before you add those servers.

@@ -84,11 +84,11 @@ for text in '' '[' '[,]' '[{"key":"k","value":""},]' '[]]' '[1]' \
 done
 says 0: list k
 
-says '0:*warning: no key begins with "/". A leading slash*' list --json /
+says '0:*warning: no key begins with "/". The leading slash*' list --json /
 says '0:*warning: no key begins with "/j"*' list /j
 says '0:*warning: no key begins with "typo/"*' list --json typo/
 says 0: put /slash 1
-says '0:*"/slash"*warning: only keys that begin with "/"*' list --json /
+says '0:*"/slash"*warning: the prefix "/" matches only keys that begin with a slash*' list --json /
 says 0:/slash list /
 
 # The mistake is in the second entry, and the first must not be written.

@@ -28,7 +28,8 @@ next=\"fix the file, or generate a new one with raftd --new-secrets\"*"
     [[ ! -e $work/none ]] || fail "it made a directory"
 }
 refuses ", line 2: a key must have 32*" <<<$'# ours\nread a short'
-refuses " has tokens but no link key, so anyone who can reach -raddr 192.0.2.1:1 could join and \
+refuses " has tokens but no key for connections between servers, so anyone who can \
+reach the Raft address 192.0.2.1:1 could join and \
 receive the tokens: add the ?\"link KEY?\" line that raftd --new-secrets prints" \
     <<<"admin ops 0123456789abcdef"
 
@@ -92,7 +93,7 @@ soon "nor is it said here" 10 logs \
 place 7
 peers=${http[5]},${raft[7]} start_node 7
 soon "it is not asked whether that is an HTTP port" 10 logs \
-    "reason=\"the peer does not use TLS: if this is its HTTP address, use its --raddr instead" 7
+    "reason=\"the peer does not use TLS: check that you gave its Raft address, not its HTTP address" 7
 for i in 5 6 7; do kill_node "$i"; done
 
 # ---- The file is edited ------------------------------------------------------------
@@ -104,15 +105,16 @@ status_of() { # number, path, arguments of curl
 chmod o+r "$here/secrets"
 echo "link open" >>"$here/secrets"
 soon "it is not said who may read the file" 5 logs \
-    "secrets: any user of this machine may read or change the file: restrict it with chmod o=" 1 2 3 4
+    "any user of this machine may read or change the --secrets file: run 'chmod o-rwx' on the file" 1 2 3 4
 soon "it is not said that any server is let in" 5 logs \
-    "secrets: the line 'link open' lets servers connect without a key: delete it once all servers have the key" \
+    "the line 'link open' in the --secrets file lets servers connect without a key: \
+delete that line once every server's file has the 'link KEY' line" \
     1 2 3 4
 chmod o= "$here/secrets"
 echo "admin me" >>"$here/secrets"
 soon "a bad line is not named" 5 logs "secrets: reload failed, so the previous secrets stay in effect\" error=\"$here/secrets, line $(
     wc -l <"$here/secrets" | tr -d ' '
-): expected 'link KEY'," 1 2 3 4
+): expected a key for connections between servers ('link KEY')," 1 2 3 4
 soon "nor what to do" 5 logs 'next="fix the file; it is reloaded automatically"' 1 2 3 4
 same "the old token" "$(status_of 2 /key/k1)" 200
 

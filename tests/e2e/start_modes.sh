@@ -64,7 +64,7 @@ same "exit code" "$code" 0
 : >"${log[2]}"
 start_kv 2 JOIN="${http[1]}"
 wait_until 10 is_ready 2 || fail "node 2 does not come back"
-says 2 'belongs to a cluster; -bootstrap, -join and --peers are ignored' ||
+says 2 'belongs to a cluster; --bootstrap, --join and --peers cannot change the cluster' ||
     fail "nothing is said of -join"
 ! says 2 'msg="asking to join' || fail "a member asks"
 stop_node 1
@@ -147,7 +147,7 @@ rm -rf "$work/place1/data"
 start_kv 1 BOOTSTRAP=True
 is_sent_to_the_others() {
     request "http://${http[1]}/readyz"
-    [[ $status:$body == 503:*"start this one with -join ${host}:"* ]]
+    [[ $status:$body == 503:*"start this server with -join ${host}:"* ]]
 }
 wait_until 10 is_sent_to_the_others || fail "a second cluster: $status: $body"
 request "http://${http[1]}/key" -d '{"lost":"1"}'
@@ -198,7 +198,7 @@ place 7
 start 7 "$RAFTD" -id node7 -raddr "${raft[7]}" -haddr "${http[7]}"
 wait_until 10 is_up 7 || fail "node 7 is not up"
 blank 7 || fail "node 7 is in a cluster"
-wait_until 5 says 7 'waiting_for="an invitation into a cluster: start this server with -join' || fail "it waits for nothing"
+wait_until 5 says 7 'waiting_for="a cluster to add this server: start this server with -join' || fail "it waits for nothing"
 passed=$((passed + 2))
 stop_node 7
 same "exit code of one that waits" "$code" 0

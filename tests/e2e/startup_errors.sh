@@ -67,7 +67,7 @@ NOTIFY_SOCKET=$work/nobody start_alone "$work/one" --trace "$work/file" \
     --election-timeout 150-300 --heartbeat 50
 wait_until 10 served || fail "a cluster of one does not come up"
 like "it goes on without a trace" "$(<"${log[1]}")" \
-    "*\"stopped writing the trace; the server keeps running\" error=\"$work/file: Not a directory\"*"
+    "*\"stopped writing the --trace recording because of an error; the server keeps running\" error=\"$work/file: Not a directory\"*"
 tells_of_systemd() { grep -q 'msg="cannot notify systemd that the server is ready"' "${log[1]}"; }
 wait_until 10 tells_of_systemd || fail "nobody is told that systemd is not"
 request "http://${http[1]}/key" -d '{"a":"1"}'
@@ -133,10 +133,10 @@ wait_until 10 served_again || fail "the cluster of one does not come back"
 request "http://${http[1]}/key/a?level=consistent"
 same "it kept its data" "$status:$body" '200:{"a":"1"}'
 same "lines on flags that nobody gave" \
-    "$(grep -c 'peers are ignored' "${log[1]}" || true)" 0
+    "$(grep -c 'peers cannot change the cluster' "${log[1]}" || true)" 0
 place 2
 peers=${raft[2]},${raft[1]} start_node 2
-noticed() { grep -q 'belongs to a cluster' "${log[2]}"; }
+noticed() { grep -q 'an existing cluster to add this server' "${log[2]}"; }
 wait_until 10 noticed || fail "a stranger founds beside another cluster"
 ! grep -q 'msg="bootstrapped' "${log[2]}" || fail "a stranger founded"
 passed=$((passed + 1))
@@ -153,7 +153,7 @@ like "a damaged log: names the file" "$said" \
     "*\"the data directory is corrupt\"*$(basename "$file")*"
 like "a damaged log: names the offset" "$said" "*offset*"
 like "a damaged log: an older copy is no way out" "$said" \
-    "*next=*empty directory*docs/membership.md*never with an older copy*only voter*"
+    "*next=*empty directory*docs/membership.md*Never start it from an older copy*only voter*"
 cp "$work/copy" "$file"
 start_alone "$work/one" --election-timeout 150-300 --heartbeat 50
 served_thrice() { (($(grep -c 'msg="server started"' "${log[1]}") == 3)) && served; }
@@ -169,7 +169,7 @@ file=$(echo "$work/one"/snapshot-*)
 printf 'XXXX' | dd of="$file" bs=1 seek=20 conv=notrunc 2>/dev/null
 start_alone "$work/one"
 is_set_aside() {
-    grep -q 'msg="a corrupt snapshot was set aside: no data is lost, because the log still has all of its entries"' "${log[1]}"
+    grep -q 'msg="a corrupt snapshot was set aside: no data is lost, because the log still has every entry that the snapshot covered"' "${log[1]}"
 }
 wait_until 10 is_set_aside || fail "nothing is said of a damaged snapshot"
 

@@ -43,7 +43,7 @@ while read -r bug seed message; do
     same "$bug: the scenario passes once the bug is fixed" "$code $output" "0 "
     try raftsim "$scenario"
     like "$bug: raftsim describes the failure" "$code $output" \
-        "0 *program found: ${message%%:*}*"
+        "0 *state machine reported: ${message%%:*}*"
 done <<'END'
 keeps          1  nondeterministic result: *write->bytes
 rand           1  rand() in apply():
@@ -62,7 +62,7 @@ forgets-answer 6  incomplete snapshot: *its apply() gave
 hold-shares    18 incomplete snapshot: *hold()
 short          6  a snapshot that cannot be loaded:
 save-fails     3  snapshot failed: save() returned false
-wrong          1  three items: your wrong() check reported this
+wrong          1  three items: your wrong() callback returned this text
 END
 like "a scenario shows the generated writes" "$output" '*is your write "push ?x23*'
 
@@ -72,10 +72,10 @@ like "without arguments, a call of exit() is reported with its seed" \
     "$code $output" "1 seed [0-9]*: Crash*"
 WITH=no-load try trials
 like "save() without load() is rejected" \
-    "$code $output" "64 *both save() and load(), or neither"
+    "$code $output" "64 *both .save and .load or neither"
 try bank --explore
 like "a mode that would ignore the state machine is rejected" \
-    "$code $output" "64 *do not test your state machine*"
+    "$code $output" "64 *do not run the state machine that this program tests*"
 
 wait "${searches[@]}"
 for correct in pointers plain hold bank; do

@@ -22,10 +22,10 @@ static const char who[] = "Name, addresses and data directory";
 static const char auth[] = "Authentication";
 static const char first_cluster[] = "Creating or joining a cluster";
 static const char majority_lost[] = "Recovering from quorum loss";
-static const char raft_example[] =
-    "Environment variables of raft-example (flags take precedence)";
+static const char raft_example[] = "Variables for compatibility with the "
+                                   "program raft-example (flags override)";
 static const char raft_kv[] =
-    "Environment variables of raft-kv (flags take precedence)";
+    "Variables for compatibility with the program raft-kv (flags override)";
 
 static const struct option_choice level_choices[] = {
     {"stale", READ_LEVEL_STALE},
@@ -70,15 +70,16 @@ static const struct option_spec specs[] = {
     {.name = "bind",
      .argument = "HOST:PORT",
      .group = who,
-     .help =
-         "Same as --raddr. Without --haddr, HTTP is served on the same host.",
+     .help = "Listen for Raft traffic on this address, like --raddr. Also "
+             "serve HTTP on HOST, unless --haddr gives another address.",
      .type = OPTION_STRING,
      .destination = &given.raw_flags.bind},
     {.name = "datadir",
      .argument = "DIRECTORY",
      .group = who,
-     .help = "Use this data directory. Unlike the DIRECTORY argument, this "
-             "option does not bootstrap a cluster.",
+     .help = "Use this data directory. An empty directory given here does not "
+             "make the server create a new cluster, as an empty DIRECTORY "
+             "argument does.",
      .type = OPTION_STRING,
      .destination = &given.raw_flags.datadir},
     {.name = "http-advertise",
@@ -135,9 +136,9 @@ static const struct option_spec specs[] = {
     {.name = "join",
      .argument = "HOST:PORT,...",
      .group = first_cluster,
-     .help =
-         "Join an existing cluster through these HTTP addresses, trying one "
-         "per second until admitted. Takes precedence over --bootstrap.",
+     .help = "Join an existing cluster through these HTTP addresses of its "
+             "members. The server tries one address per second until the "
+             "cluster adds it. Takes precedence over --bootstrap.",
      .type = OPTION_STRING,
      .environment = "RAFTD_JOIN",
      .destination = &given.raw_flags.join.value,
@@ -189,9 +190,10 @@ static const struct option_spec specs[] = {
     {.name = "max-value-bytes",
      .argument = "BYTES",
      .group = "Clients",
-     .help = "Reject values larger than this size. A transaction has its own "
-             "limit of 512KiB. Setting this option above 1MiB also raises the "
-             "transaction limit, so that the largest value fits.",
+     .help =
+         "Reject values larger than this size. A whole transaction is limited "
+         "to 512KiB while this option is 1MiB or less. With a larger setting, "
+         "the transaction limit grows so that the largest value fits.",
      .type = OPTION_BYTES,
      .environment = "RAFTD_MAX_VALUE_BYTES",
      .destination = &given.options.max_value_bytes,
@@ -223,8 +225,9 @@ static const struct option_spec specs[] = {
     {.name = "snapshot-log-bytes",
      .argument = "BYTES",
      .group = "Disk",
-     .help = "Take a snapshot when the log written since the last snapshot "
-             "exceeds both this size and the size of that snapshot.",
+     .help = "Take a snapshot once the log has grown by more than BYTES since "
+             "the last snapshot. If the last snapshot is larger than BYTES, "
+             "its size is the threshold instead.",
      .type = OPTION_BYTES,
      .environment = "RAFTD_SNAPSHOT_LOG_BYTES",
      .destination = &given.options.server.snapshot_log_bytes,
@@ -270,9 +273,9 @@ static const struct option_spec specs[] = {
      .destination = &given.options.force_new_cluster},
     {.name = "confirm-data-loss",
      .group = majority_lost,
-     .help = "With --force-new-cluster, create the new cluster and abandon the "
-             "old one. The server keeps its Raft address unless "
-             "--raft-advertise is given.",
+     .help = "Make --force-new-cluster create the new cluster and abandon the "
+             "old one, instead of only printing a report. The server keeps its "
+             "Raft address unless --raft-advertise is given.",
      .type = OPTION_FLAG,
      .destination = &given.options.confirm_data_loss},
     {.name = "restore",
@@ -306,8 +309,9 @@ static const struct option_spec variables[] = {
          "Listen for Raft traffic on this host [default:\t127.0.0.1]."),
     TEXT(RAFT_NODE_ID, "NAME", raft_example, "Same as --id."),
     TEXT(RAFT_VOL_DIR, "DIRECTORY", raft_example,
-         "Use this data directory. A server with an empty directory bootstraps "
-         "its own cluster if this or any other RAFT_ variable is set."),
+         "Use this data directory. Setting any RAFT_ variable also makes a "
+         "server with an empty directory create a new cluster, as raft-example "
+         "does."),
     TEXT(BIND, "HOST:PORT", raft_kv,
          "Same as --bind [default:\t127.0.0.1:3000]."),
     TEXT(PORT, "NUMBER", raft_kv,
@@ -317,7 +321,8 @@ static const struct option_spec variables[] = {
     TEXT(JOIN, "HOST:PORT,...", raft_kv, "Same as --join."),
     {.argument = "TRUTH",
      .group = raft_kv,
-     .help = "Same as --bootstrap. The value is True or False.",
+     .help = "If True, create a new single-server cluster, like --bootstrap. "
+             "If False, do not create one.",
      .type = OPTION_FLAG,
      .environment = "BOOTSTRAP",
      .destination = &given.raw_flags.variable_bootstrap,
@@ -330,37 +335,37 @@ static const struct option_program raftd = {
     .about =
         "One server of a replicated key-value store. The server keeps its data "
         "in DIRECTORY, which defaults to ./raftd-NAME. If the directory is "
-        "empty, the options decide how the server gets a cluster. With --join, "
-        "it asks an existing cluster to add it. With --peers, it forms a "
-        "cluster with exactly those servers. Otherwise, with --bootstrap or a "
-        "DIRECTORY argument, it bootstraps a cluster of its own. With none of "
-        "these, it waits to be added. A server that is asking or waiting joins "
-        "the first cluster that adds it, whichever cluster that is. Once a "
-        "server belongs to a cluster, it stays there regardless of the "
-        "options. The only exception is a server that bootstrapped a cluster "
-        "alone and holds no data: it still obeys --join.",
-    .notes = "A flag overrides an environment variable. A RAFTD_ variable "
-             "overrides the\n"
-             "variables kept for compatibility with the raft-example and "
-             "raft-kv programs.\n"
-             "Two flags, or two compatibility variables, for the same setting "
-             "must agree.\n"
-             "The server logs which variables it used. If you use --bind, "
-             "--datadir or a\n"
-             "raft-kv variable, the server uses raft-kv's defaults and, like "
-             "raft-kv, prints\n"
-             "\"[DEBUG] state=Leader leader=HOST:PORT\" to stderr every 2 "
-             "seconds.\n\n"
-             "Signals: TERM and INT transfer leadership and stop the server "
-             "within 5 seconds.\n"
-             "A second TERM or INT stops it immediately. HUP reloads the "
-             "--secrets file.\n"
-             "USR1 logs the server's state.\n\n"
-             "Exit codes: 0 clean shutdown, 64 usage error, 69 port or data "
-             "directory in use,\n"
-             "74 unusable data directory or disk failure, 76 corrupt data, 78 "
-             "configuration\n"
-             "error, 134 internal error (a bug in raftd).\n",
+        "empty, the server creates or joins a cluster. With --join, it asks an "
+        "existing cluster to add it. With --peers, it forms a cluster with "
+        "exactly those servers. With only --bootstrap or a DIRECTORY argument, "
+        "it creates a single-server cluster. By default, it waits to be added. "
+        "A server that is asking or waiting joins the first cluster that adds "
+        "it, whichever cluster that is. Once a server belongs to a cluster, it "
+        "stays there regardless of the options. However, --join still applies "
+        "to a server that created a single-server cluster and holds no data.",
+    .notes =
+        "A flag overrides an environment variable. A RAFTD_ variable overrides "
+        "the\n"
+        "variables kept for compatibility with the raft-example and raft-kv "
+        "programs.\n"
+        "It is an error to give one setting different values in two flags, or "
+        "in two\n"
+        "compatibility variables. The server logs which variables it used.\n\n"
+        "With --bind, --datadir or a raft-kv variable, raftd imitates raft-kv, "
+        "another\n"
+        "key-value server. It then uses raft-kv's defaults, and prints\n"
+        "\"[DEBUG] state=Leader leader=HOST:PORT\" to stderr every 2 "
+        "seconds.\n\n"
+        "Signals: TERM and INT transfer leadership and stop the server within "
+        "5 seconds.\n"
+        "A second TERM or INT stops it immediately. HUP reloads the --secrets "
+        "file.\n"
+        "USR1 logs the server's state.\n\n"
+        "Exit codes: 0 clean shutdown, 64 usage error, 69 port or data "
+        "directory in use,\n"
+        "74 unusable data directory or disk failure, 76 corrupt data, 78 "
+        "configuration\n"
+        "error, 134 internal error (a bug in raftd).\n",
     .specs = specs,
     .spec_count = sizeof specs / sizeof specs[0],
     .variables = variables,
@@ -400,8 +405,9 @@ static void warn_of_quotes(void)
         if (value == given.raw_flags.id.value) {
             flags_fail(0,
                        "warning: environment variable %s=%s: the quotes are "
-                       "part of this server's name. If you remove them, make "
-                       "sure that the server still uses its data directory, %s",
+                       "part of this server's name. The default data directory "
+                       "depends on the name, so if you remove the quotes, make "
+                       "sure that the server still uses %s",
                        *name, value, given.options.server.directory);
         } else if (value == given.options.trace) {
             flags_fail(0,

@@ -38,8 +38,8 @@ static const char *address_hint(const char *text)
 {
     if (strstr(text, "//") != NULL) {
         return strstr(text, "https:") != NULL
-                   ? "; give only HOST:PORT, and note that raftd does not "
-                     "serve HTTPS"
+                   ? "; give only HOST:PORT, not a URL (raftd does not serve "
+                     "HTTPS)"
                    : "; give only HOST:PORT, not a URL";
     }
     if (strchr(text, ':') == strrchr(text, ':') ||
@@ -93,10 +93,11 @@ static int check_side(const struct side *side)
                                 "an IPv4 address of this machine");
     }
     if (side->is_lab && !endpoint_is_loopback(side->listen)) {
-        return flags_fail(EXIT_USAGE,
-                          "%s %s: --lab requires 127.0.0.1, because anyone who "
-                          "can reach the server can inject faults",
-                          where->from, where->value);
+        return flags_fail(
+            EXIT_USAGE,
+            "%s %s: with --lab, the server must listen on 127.0.0.1, because "
+            "anyone who can reach the server can inject faults",
+            where->from, where->value);
     }
     *side->misleads = endpoint_name_is_loopback(&address, side->listen);
     if (side->advertise_text != NULL) {
@@ -210,7 +211,7 @@ static int check_peers(const struct raw_flags *s, struct raftd_options *options)
     if (list != NULL && s->start_mode_flag != NULL) {
         return flags_fail(EXIT_USAGE,
                           "--peers and %s cannot be used together: --peers "
-                          "bootstraps the cluster by itself",
+                          "already tells the servers how to form their cluster",
                           s->start_mode_flag);
     }
     for (size_t i = 0; list != NULL; i++) {

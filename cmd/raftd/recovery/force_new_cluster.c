@@ -59,12 +59,11 @@ static void report_damage(const struct recovered_state *recovered_state,
 {
     if (*recovered_state->left_out != '\0') {
         fprintf(out,
-                "\n"
-                "CORRUPT DATA: the new cluster will not include the corrupt "
+                "\nCORRUPT DATA: the new cluster will not include the corrupt "
                 "data listed below.\n"
-                "It keeps the log entries before the corruption, or the "
-                "entries after it if a\n"
-                "snapshot covers the rest.\n"
+                "The new cluster keeps the log entries before the corruption. "
+                "It keeps the later\n"
+                "entries only if a snapshot covers all entries before them.\n"
                 "%s",
                 recovered_state->left_out);
     }

@@ -92,10 +92,12 @@ static void report_role(const struct recovered_state *recovered_state,
                                       recovered_state->identity.server_id);
 
     if (slot < 0) {
-        fprintf(out, "- This server is not a member of that configuration. "
-                     "Unless its identity file is\n"
-                     "  corrupt, it may have been removed long ago and be "
-                     "missing all later writes.\n");
+        fprintf(out, "- This server is not among the members listed above. It "
+                     "may have been removed\n"
+                     "  long ago, and be missing all later writes. Another "
+                     "possible cause is that\n"
+                     "  the file \"identity\", which stores this server's id, "
+                     "is corrupt.\n");
     } else if (raft_config_is_learner(&recovered_state->config, (size_t)slot)) {
         fprintf(out, "- This server is a learner. It did not count toward any "
                      "majority, so it may be\n"
@@ -106,9 +108,9 @@ static void report_role(const struct recovered_state *recovered_state,
 void recovery_report_losses(const struct recovered_state *recovered_state,
                             const char *address, FILE *out)
 {
-    fprintf(out, "\n"
-                 "This would create a new cluster with a new id. Its only "
-                 "member is this server, at\n");
+    fprintf(out, "\n--force-new-cluster would create a new cluster with a new "
+                 "id. The only member\n"
+                 "would be this server, at\n");
     print_address(address, out);
     fprintf(out, ".\n\n"
                  "What may be lost:\n"
@@ -118,10 +120,10 @@ void recovery_report_losses(const struct recovered_state *recovered_state,
     report_role(recovered_state, out);
     fprintf(
         out,
-        "What may appear:\n"
+        "What may take effect unexpectedly:\n"
         "- Uncommitted entries at the end of this log become committed. These "
         "are writes\n"
-        "  whose clients received status 503 or 504.\n"
+        "  whose clients received an error (HTTP status 503 or 504).\n"
         "What cannot be undone:\n"
         "- The other members' data directories belong to the old cluster and "
         "cannot join\n"

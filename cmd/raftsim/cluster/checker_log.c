@@ -282,9 +282,9 @@ void checker_see_leader(struct checker *checker, size_t server_index)
         }
         if (checker->leaders[i].id == id) {
             checker_fail(checker, "Fig3:ES",
-                         "S%llu was elected leader of term %llu twice, so it "
-                         "can create two different entries with the same index "
-                         "and term",
+                         "S%llu won two elections in term %llu; as leader for "
+                         "the second time, it could create a different entry "
+                         "with the same index and term",
                          (ull)id, (ull)term);
         } else {
             checker_fail(

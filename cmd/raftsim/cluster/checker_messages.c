@@ -88,7 +88,7 @@ const char *checker_missing_on_disk(const struct sim_disk *disk,
     const raft_server_id vote = vote_in(m);
 
     if (m->needs_write > disk->done) {
-        return "the state changes that the message depends on";
+        return "the state that the message depends on";
     }
     if (disk->current_term > m->term) {
         /* The sender has saved a newer term since it created this message. In

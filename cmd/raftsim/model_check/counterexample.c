@@ -298,8 +298,9 @@ void counterexample_print(struct explore_search *search, FILE *out)
     fprintf(out, "title    %s\n", search->violation);
     fprintf(out,
             "# Found by raftsim --explore --world %s, %u events from the "
-            "initial state.\n# No shorter counterexample exists within the "
-            "model's bounds.\n",
+            "initial state.\n"
+            "# No shorter counterexample exists within the bounds of that "
+            "model (--world).\n",
             search->model->name, search->depth);
     print_setup(search->model, out);
     print_steps(&trace, search->violation_state);
@@ -325,17 +326,17 @@ static const char *verdict(enum player_result result, const char *text,
     snprintf(property, sizeof(property), "%.*s", (int)strcspn(violation, " "),
              violation);
     if (result != PLAYER_FAILED && strncmp(property, "Sec", 3) == 0) {
-        return "NOT confirmed by a replay of the counterexample; this may be "
-               "because replays omit some checks of membership, snapshots and "
-               "reads";
+        return "NOT confirmed by a replay; the violation may still be real, "
+               "because a replay omits some checks of membership, snapshots "
+               "and reads";
     }
     if (result != PLAYER_FAILED) {
         return "NOT confirmed by a replay";
     }
     return strstr(text, property) != NULL
                ? "confirmed by a replay"
-               : "the replay of the counterexample fails before it reaches "
-                 "this violation";
+               : "NOT confirmed: the replay stops at a different failure "
+                 "before it reaches this violation";
 }
 
 static void play(const char *path, const char *violation, FILE *out)

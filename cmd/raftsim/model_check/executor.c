@@ -117,7 +117,7 @@ static void on_read_answered(void *self, const struct raft_read_answer *answer)
     if (answer->confirmed && executor->machine.count < answer->read_id) {
         executor_fail(executor,
                       "Sec8: linearizability (section 8 of the Raft paper) is "
-                      "violated: S%llu served a stale read: it had applied up "
+                      "violated: S%llu served a stale read. It had applied up "
                       "to entry %u, but entry %llu was already committed",
                       (ull)executor->server.id, executor->machine.count,
                       (ull)answer->read_id);

@@ -38,17 +38,16 @@ void executor_check_hard_state(struct executor *executor,
     const ull id = (ull)executor->server.id;
 
     if (is->current_term < was->current_term) {
-        executor_fail(
-            executor,
-            "Fig2:ALL.2: the rule that a server's term never decreases is "
-            "violated: S%llu went back to term %llu from term %llu",
-            id, (ull)is->current_term, (ull)was->current_term);
+        executor_fail(executor,
+                      "Fig2:ALL.2: a server's term must never decrease, but "
+                      "S%llu went back to term %llu from term %llu",
+                      id, (ull)is->current_term, (ull)was->current_term);
     } else if (is->current_term == was->current_term &&
                was->voted_for != RAFT_NO_SERVER &&
                is->voted_for != was->voted_for) {
         executor_fail(executor,
                       "Fig3:ES: Election Safety is violated: S%llu changed its "
-                      "vote in term %llu",
+                      "vote in term %llu, which could elect two leaders",
                       id, (ull)is->current_term);
     }
 }
@@ -98,27 +97,26 @@ static void check_disk(struct executor *executor)
 
     state_codec_snapshot_state(&disk->snapshot, &state);
     if (disk->log_base > meta->last_index) {
-        executor_fail(executor,
-                      "Sec7: log compaction (section 7 of the Raft paper) went "
-                      "wrong: S%llu has a gap on its disk: its log begins "
-                      "after entry %llu, but its snapshot ends at entry %llu",
-                      id, (ull)disk->log_base, (ull)meta->last_index);
+        executor_fail(
+            executor,
+            "Sec7: log compaction left a gap on S%llu's disk. Its log begins "
+            "after entry %llu, but its snapshot ends at entry %llu",
+            id, (ull)disk->log_base, (ull)meta->last_index);
     } else if (state.count != meta->last_index ||
                (state.count > 0 &&
                 state.terms[state.count - 1] != meta->last_term)) {
-        executor_fail(
-            executor,
-            "Sec7: log compaction (section 7 of the Raft paper) went wrong: "
-            "S%llu has a snapshot that claims to end at entry %llu of term "
-            "%llu, but its state machine last applied a different entry",
-            id, (ull)meta->last_index, (ull)meta->last_term);
+        executor_fail(executor,
+                      "Sec7: S%llu's snapshot is labelled as ending at entry "
+                      "%llu of term %llu, but the state in the snapshot ends "
+                      "at a different entry",
+                      id, (ull)meta->last_index, (ull)meta->last_term);
     } else if (meta->last_index > 0 &&
                !is_latest(executor, &meta->config, &state, state.count)) {
-        executor_fail(executor,
-                      "Sec7: log compaction (section 7 of the Raft paper) went "
-                      "wrong: S%llu has a snapshot up to entry %llu that "
-                      "records the wrong cluster configuration for that entry",
-                      id, (ull)meta->last_index);
+        executor_fail(
+            executor,
+            "Sec7: S%llu's snapshot ends at entry %llu, but does not record "
+            "the cluster configuration that was in effect at that entry",
+            id, (ull)meta->last_index);
     }
 }
 
@@ -148,9 +146,8 @@ static void check_snapshot(struct executor *executor)
             (entry->term != state.terms[i] ||
              state_codec_encode_entry(entry) != state.payloads[i])) {
             executor_fail(executor,
-                          "Sec7: log compaction (section 7 of the Raft paper) "
-                          "went wrong: S%llu's log and the history recorded in "
-                          "its snapshot have different entries at index %zu",
+                          "Sec7: S%llu's snapshot was built from an entry that "
+                          "differs from the one in its log at index %zu",
                           (ull)executor->server.id, i + 1);
         }
     }

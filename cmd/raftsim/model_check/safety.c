@@ -55,8 +55,8 @@ void safety_check_log_matching(const struct state_tables *tables,
         if (index != 0) {
             snprintf(violation, EXPLORE_VIOLATION_BYTES,
                      "Fig3:LM: Log Matching is violated: S%zu and S%zu have "
-                     "the same term at index %zu, but their logs differ up to "
-                     "that entry",
+                     "entries with the same term at index %zu, but their logs "
+                     "differ up to that entry",
                      change->server_index + 1, i + 1, index);
         }
     }
@@ -167,9 +167,9 @@ void safety_check_new_leader(const struct state_tables *tables,
 
     if (history->leaders[is->term] == server_index + 1) {
         snprintf(violation, EXPLORE_VIOLATION_BYTES,
-                 "Fig3:ES: Election Safety is violated: S%zu was elected "
-                 "leader of term %u twice, so it can create two different "
-                 "entries with the same index and term",
+                 "Fig3:ES: Election Safety is violated: S%zu won two elections "
+                 "in term %u; as leader for the second time, it could create a "
+                 "different entry with the same index and term",
                  server_index + 1, is->term);
         return;
     }
@@ -210,8 +210,8 @@ static void check_first_commit(const struct state_tables *tables,
 
     if (!safety_is_on_quorum(tables, change, log, i)) {
         snprintf(violation, EXPLORE_VIOLATION_BYTES,
-                 "Fig2:LDR.4: the leader's commit rule is violated: S%zu "
-                 "committed entry %zu, which is not on a majority of disks",
+                 "Fig2:LDR.4: S%zu committed entry %zu, although the entry is "
+                 "not on a majority of disks",
                  change->server_index + 1, i + 1);
     }
     for (unsigned term = in_term + 1u; term <= EXPLORE_MAX_TERMS; term++) {

@@ -48,7 +48,7 @@
     X(DISK_ERRORS,        "servers stopped by a disk error") \
     X(DISKS_SLOW,         "temporary disk slowdowns") \
     X(RESTARTS,           "restarts") \
-    X(PAUSES,             "process pauses followed by a clock jump") \
+    X(PAUSES,             "pauses of a server, after which its clock jumped") \
     X(CLOCKS_FAST,        "clocks that run fast") \
     X(CLOCKS_SLOW,        "clocks that run slow") \
     X(TRANSFERS,          "leadership transfers started") \
@@ -64,9 +64,10 @@
     X(ISOLATED_CHANGES,   "membership changes started by an isolated leader") \
     X(LATE_TRANSFERS, \
       "leadership transfer messages delivered after the transfer was aborted") \
-    X(LEASES,             "leaders replaced while they held a read lease") \
+    X(LEASES, \
+      "leaders that were replaced while they held a read lease") \
     X(MAJORITIES, \
-      "runs in which the cluster worked with a minority unavailable") \
+      "runs in which a majority made progress without the other servers") \
     X(OUTSIDERS_DOWN, \
       "servers kept down to test that a majority works without them") \
     X(OUTSIDERS_CUT, \
@@ -74,7 +75,7 @@
     X(PARTIAL_PARTITIONS, \
       "leaders that stayed in office during a partial network partition") \
     X(SLOW_ELECTIONS, \
-      "elections won although disk writes outlasted the election timeout")
+      "elections that succeeded with disks slower than the election timeout")
 /* clang-format on */
 
 #define CHAOS_NAME(name, says) CHAOS_##name,

@@ -91,7 +91,8 @@ static void write_shrunk(FILE *out, const struct shrink *shrink)
          * web UI do not contain the user's state machine, so playing the
          * scenario there does not reproduce the failure. */
         fprintf(out,
-                "say When this scenario was recorded, your program found: %s\n",
+                "say When this scenario was recorded, the test of your state "
+                "machine reported: %s\n",
                 shrink_failure(shrink));
     }
 }
@@ -105,9 +106,11 @@ static void write_whole(FILE *out, const struct chaos_verdict *verdict,
           : verdict->problem == CHAOS_SAFETY_VIOLATION
               ? "# Replaying this scenario does not reproduce the failure: "
                 "please report this as a bug in raftsim.\n"
-              : "# This is the complete run. Replaying it reports no failure, "
-                "because only the\n# final checks of a random run detect this "
-                "one. That is also why it cannot be shrunk.\n",
+              : "# This is the complete run. The failure was found by the "
+                "checks at the end of a\n"
+                "# random run, which a replay omits. A replay therefore "
+                "reports no failure, and\n"
+                "# raftsim cannot reduce the run to a shorter scenario.\n",
           out);
     fputs(scenario_out, out);
 }

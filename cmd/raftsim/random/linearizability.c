@@ -347,7 +347,7 @@ static bool check_key(struct check *check,
 
     if (zone != NULL) {
         snprintf(check->violation, check->violation_bytes,
-                 "Linearizable: the history is not linearizable: no order of "
+                 "Linearizable: this property is violated, because no order of "
                  "the writes to key %llu is consistent with the reads of "
                  "values %llu and %llu",
                  (ull)check->key, (ull)other->value, (ull)zone->value);

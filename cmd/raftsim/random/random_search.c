@@ -109,15 +109,16 @@ static void print_failure_file(const struct progress *p,
     if (file->error != 0) {
         fprintf(p->err, "raftsim: %s: %s\n", file->path, strerror(file->error));
     } else if (file->replays) {
-        fprintf(
-            p->err,
-            "%s: shrunk to %zu lines from %zu; replay it with %s --check%s%s\n",
-            file->path, file->line_count, file->original_line_count,
-            failure_replay_program(), cluster_plugin != NULL ? " " : "",
-            cluster_plugin != NULL ? file->path : "");
+        fprintf(p->err,
+                "%s: the failing run, reduced to %zu of its %zu lines; replay "
+                "it with %s --check%s%s\n",
+                file->path, file->line_count, file->original_line_count,
+                failure_replay_program(), cluster_plugin != NULL ? " " : "",
+                cluster_plugin != NULL ? file->path : "");
     } else {
         fprintf(p->err,
-                "%s: the complete run (%zu lines), which cannot be shrunk\n",
+                "%s: the complete failing run (%zu lines); raftsim could not "
+                "shorten it\n",
                 file->path, file->line_count);
     }
 }

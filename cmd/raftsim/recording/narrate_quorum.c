@@ -152,7 +152,8 @@ void narrate_missing_quorum(struct narration *narration,
 
         print_votes(out, &ballot);
         narration_add(narration, SENTENCE_MAJOR, 0,
-                      "The vote is split in term %llu: %sand %zu are needed.",
+                      "The vote is split in term %llu: %sand a candidate needs "
+                      "%zu to win.",
                       (unsigned long long)ballot.term,
                       arena_text_close(&recording->arena, out), ballot.needed);
     }
@@ -172,8 +173,8 @@ void narrate_missing_quorum(struct narration *narration,
         }
         narration_add(
             narration, SENTENCE_MAJOR, i,
-            "@ cannot commit entry %zu now: it can reach %s, and a majority is "
-            "%zu of %zu servers.",
+            "@ cannot commit entry %zu now: this leader can reach %s, and a "
+            "majority is %zu of %zu servers.",
             leader->entry_count, arena_text_close(&recording->arena, out),
             majority_of(leader->voters), server_set_count(leader->voters));
     }

@@ -81,14 +81,14 @@ static void explain_already_voted(const struct step_view *step_view)
     char vote[SIM_SERVER_BYTES];
 
     if (voted_for != RAFT_NO_SERVER && voted_for != step_view->message->from) {
-        fprintf(
-            step_view->out,
-            "no vote for S%llu: S%llu has already voted for %s in term %llu",
-            (ull)step_view->message->from, step_view->id,
-            voted_for == step_view->after->id
-                ? "itself"
-                : sim_server_text(voted_for, vote),
-            (ull)step_view->after->current_term);
+        fprintf(step_view->out,
+                "no vote for S%llu: the voter, S%llu, has already voted for %s "
+                "in term %llu",
+                (ull)step_view->message->from, step_view->id,
+                voted_for == step_view->after->id
+                    ? "itself"
+                    : sim_server_text(voted_for, vote),
+                (ull)step_view->after->current_term);
     }
 }
 
@@ -105,8 +105,8 @@ static void explain_pre_vote_rejection(const struct step_view *step_view)
     } else if (step_view->after->voted_for != RAFT_NO_SERVER &&
                !step_view->after->vote_is_durable) {
         fprintf(step_view->out,
-                "no PreVote for S%llu: S%llu is still writing its vote for "
-                "term %llu to disk",
+                "no PreVote for S%llu: S%llu grants none until its vote for "
+                "term %llu is on disk",
                 (ull)step_view->message->from, step_view->id,
                 (ull)step_view->after->current_term);
     }
@@ -119,18 +119,18 @@ static void explain_active_leader(const struct step_view *step_view)
 
     if (leader == step_view->after->id) {
         fprintf(step_view->out,
-                "ignored: S%llu requests a vote, but S%llu is the leader of "
-                "term %llu",
+                "S%llu's vote request is ignored, because S%llu is still the "
+                "leader of term %llu",
                 from, step_view->id, (ull)step_view->after->current_term);
     } else if (leader != RAFT_NO_SERVER) {
         fprintf(step_view->out,
-                "ignored: S%llu requests a vote, but S%llu has recently heard "
-                "from leader S%llu",
+                "S%llu's vote request is ignored, because S%llu has recently "
+                "heard from leader S%llu",
                 from, step_view->id, (ull)leader);
     } else {
         fprintf(step_view->out,
-                "ignored: S%llu requests a vote, but S%llu may have recently "
-                "heard from a leader",
+                "S%llu's vote request is ignored, because S%llu cannot yet "
+                "rule out an active leader",
                 from, step_view->id);
     }
 }

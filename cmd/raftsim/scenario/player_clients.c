@@ -81,7 +81,7 @@ static enum player_result parse_write(struct player *player, size_t *i,
         if (++*i == event->word_count) {
             return player_invalid(
                 player, word,
-                "a sequence number must be followed by KEY=VALUE");
+                "in `put`, SESSION:NUMBER must be followed by KEY=VALUE");
         }
     }
     write->pair = event->words[*i];
@@ -173,7 +173,8 @@ static const char *rejection_reason(const struct player *player,
     case KV_SESSION_ENDED:
         return "there is no such session";
     case KV_STALE_SEQUENCE:
-        return "the session has already used a higher sequence number";
+        return "the session has already made a write with a higher sequence "
+               "number";
     case KV_NO_SESSION:
     case KV_DONE:
     case KV_TXN_TOO_LARGE:
@@ -298,7 +299,9 @@ enum player_result player_do_get(struct player *player)
     if (!lease && strcmp(level, "consistent") != 0) {
         return player_invalid(
             player, level,
-            "the read's consistency level must be `lease` or `consistent`");
+            "the read's consistency level must be `consistent` (the leader "
+            "confirms its leadership with heartbeats) or `lease` (it relies on "
+            "its lease)");
     }
     struct player_read *read = &player->reads[server_index];
 

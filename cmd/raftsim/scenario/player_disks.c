@@ -35,9 +35,10 @@ static enum player_result parse_disk_mode(struct player *player,
     }
     if (!disk_mode->by_hand && !disk_mode->manual_snapshots &&
         !disk_mode->fails && strcmp(word, "at-once") != 0) {
-        return player_invalid(player, word,
-                              "the disk mode must be one of: at-once, by-hand, "
-                              "slow=TICKS, fails, snapshots-by-hand");
+        return player_invalid(
+            player, word,
+            "the disk mode must be one of: at-once, by-hand, slow=TICKS, "
+            "fails, snapshots-by-hand; docs/scenarios.md describes them");
     }
     return PLAYER_OK;
 }

@@ -11,8 +11,8 @@
 static const char *rejection_reason(enum raft_error error)
 {
     if (error == RAFT_EBUSY) {
-        return "a membership change or leadership transfer is in progress, or "
-               "no entry from this term is committed yet";
+        return "the leader must first finish a membership change or leadership "
+               "transfer, or commit an entry from its own term";
     }
     return raft_error_text(error);
 }

@@ -175,9 +175,9 @@ static enum player_result check_given(struct player *player,
         (log->count == 0 || log->terms[0] != 1 ||
          (log->words[0] != NULL && !is_word(log->words[0], members)))) {
         return player_invalid(player, "log",
-                              "the first entry must be written as just 1 (term "
-                              "1, no command), because the option config=log "
-                              "stores the initial configuration there");
+                              "with the option config=log, entry 1 holds the "
+                              "initial configuration. Begin the list with a "
+                              "plain 1 (term 1, no command), as in log=1,2");
     }
     if (given->term == 0) {
         given->term = last;
@@ -332,7 +332,7 @@ enum player_result player_check_disks(struct player *player)
     if (checker_violation(checker) != NULL) {
         result = player_invalid(
             player, NULL,
-            "the logs set with `given` are impossible in Raft: %s",
+            "the `given` lines describe logs that are impossible in Raft: %s",
             checker_violation(checker));
     }
     checker_destroy(checker);

@@ -165,7 +165,7 @@ static bool parse_conditions(const struct timeline *timeline, const char *text,
             return false;
         }
         if (strcmp(conditions[*count].field, "read") == 0) {
-            *problem = "only an `expect` line can check the result of a read";
+            *problem = "cannot wait for a read; check it in an `expect` line";
             return false;
         }
         (*count)++;
@@ -242,7 +242,7 @@ bool timeline_run_to(struct timeline *timeline, const char *text,
     if (position > 0) {
         timeline_seek(timeline, position);
     }
-    *problem = "this condition is not true after any later event";
+    *problem = "no later event makes this condition true";
     return position > 0;
 }
 

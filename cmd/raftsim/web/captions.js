@@ -65,7 +65,7 @@ function diskCaption([set, mode = '']) {
   const captions = {
     'at-once': `Disk writes on ${servers} now complete immediately.`,
     'by-hand': `From now on, a disk write on ${servers} does not finish until a “persist” command allows it.`,
-    'snapshots-by-hand': `From now on, a snapshot on ${servers} is saved only when the scenario says so, with the command “publish”.`,
+    'snapshots-by-hand': `From now on, a snapshot on ${servers} does not reach the disk until a “publish” command allows it.`,
     slow: `Each disk write on ${servers} now takes ${countText(ticks, 'tick')}.`,
     fails: `The next disk write on ${servers} will fail.`,
   };
@@ -117,14 +117,14 @@ const CAPTIONS = {
   heal: healCaption,
   disk: diskCaption,
   persist: ([server, count]) => `The disk of ${server} completes ${count ? countText(count, 'pending write') : 'its pending writes'}.`,
-  machine: ([set, mode]) => `Committed entries on ${serversText(set)} are now applied ${mode === 'at-once' ? 'immediately' : 'one batch at a time'}.`,
-  apply: ([server]) => `The scenario lets ${server} apply its next batch of committed entries.`,
+  machine: ([set, mode]) => `From now on, committed entries on ${serversText(set)} are applied ${mode === 'at-once' ? 'immediately' : 'a few at a time; the rest wait for an “apply” command'}.`,
+  apply: ([server]) => `${server} applies the next few committed entries that were waiting.`,
   snapshot: ([server]) => `The scenario asks ${server} to take a snapshot of its state machine.`,
   publish: ([server]) => `${server} finishes writing its snapshot to disk.`,
   crash: ([set]) => `The scenario crashes ${serversText(set)}.`,
   restart: ([set]) => `The scenario restarts ${serversText(set)}.`,
   expect: (conditions) => `The scenario checks that ${conditionText(conditions.slice(0, 1))}.`,
-  violates: () => 'The scenario checks that a safety property has been violated, as intended.',
+  violates: () => 'This scenario is meant to violate a safety property, and now checks that it did.',
 };
 
 // Returns an English caption for the scenario command `event`, which is a text such as

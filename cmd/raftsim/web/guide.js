@@ -23,14 +23,14 @@ const goals = [
   ['Commit a write', 'Press “Client writes”. The leader sends the new entry to its followers. Once three of the five servers have stored the entry, it is committed. In the table of logs, a thick line then appears after the entry.',
     'Three of the five servers have stored the new entry. They will not vote for a candidate that lacks it. That leaves such a candidate at most two votes, and it needs three. Every future leader will therefore have the entry.',
     () => leaders().some(({log, committed}) => log.slice(0, committed).some(([, mark]) => mark === ' '))],
-  ['Split the vote', 'Click any crashed server to restart it, then press “Split the vote”. The leader crashes, and its two neighbours become candidates at the same time.',
+  ['Split the vote', 'Click any crashed server to restart it, then press “Split the vote”. The leader crashes, and the two servers drawn next to it become candidates at the same time.',
     'Neither candidate has a majority, so this term has no leader. Election timeouts are random, so one server will probably time out first and win the next term.',
     () => {
       const up = view.servers.filter(({role}) => role !== 'down'), candidates = up.filter(({role}) => role === 'candidate');
       return candidates.length > 1 && up.every(({term, vote}) => vote && term === candidates[0].term) &&
         candidates.every(({id}) => up.filter(({vote}) => vote === id).length <= view.servers.length / 2);
     }],
-  ['Drop an entry and watch the leader resend it', 'Press Pause, then “Client writes”. Coloured boxes carry the new entry. Drop a box that is going to a running follower by clicking it, then press Play. That follower rejects the next AppendEntries.',
+  ['Drop an entry and watch the leader resend it', 'Press Pause, then “Client writes”. Coloured boxes carry the new entry. Click a box on its way to a running follower, so that the message is lost. Then press Play. That follower rejects the next AppendEntries.',
     'The leader finds the last entry on which the two logs agree, and resends everything after it.',
     () => {
       const logs = new Set(view.servers.filter(({role}) => role !== 'down').map(({log}) => log.map(([term]) => term).join()));

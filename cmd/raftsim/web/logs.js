@@ -71,11 +71,11 @@ function drawLogs(servers) {
 
 // Spells out the simulator's list of pending disk writes, such as "term+vote, append 2..3".
 function writesText(writes) {
-  const parts = writes.replace(/discard log, restart after \d+/g, 'a record that discards its log').split(', ').map((write) => write
+  const parts = writes.replace(/discard log, restart after \d+/g, 'the deletion of its whole log').split(', ').map((write) => write
     .replace('term+vote', 'its term and vote')
     .replace(/append (\d+)\.\.(\d+)/, 'entries $1 to $2')
     .replace('append', 'entry')
-    .replace(/delete (\d+)\.\./, 'a record that deletes entry $1 and all later entries'));
+    .replace(/delete (\d+)\.\./, 'the deletion of entry $1 and all later entries'));
   return listText([...new Set(parts)]);
 }
 

@@ -113,7 +113,7 @@ function happen(line) {
   const discardsEvents = !next.startsWith(story.trimEnd());
   former.push([story, before[1], before[2]]);
   story = next;
-  tell(problem || (discardsEvents ? 'Your action replaced the rest of the scenario. Press Undo to restore it.' : ''));
+  tell(problem || (discardsEvents ? 'You acted in the middle of the scenario, so its later events were discarded. Press Undo to restore them.' : ''));
   return render();
 }
 

@@ -104,7 +104,7 @@ function switchRule() {
     .sort(([a], [b]) => b - a).map(([, text]) => text);
   const event = there.findIndex((says, i) => only(says, here[i]).concat(only(here[i], says)).length > 0);
   pause();
-  if (event < 0) return tell('The rule makes no difference in this scenario.');
+  if (event < 0) return tell('This scenario plays the same with and without the selected rule.');
   const [text = `This no longer happens: ${only(here[event], there[event])[0]}`] = only(there[event], here[event]);
   change(other, event);
   whole.differs = {event, text};

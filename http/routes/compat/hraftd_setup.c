@@ -161,8 +161,8 @@ static int try_install_leader(const struct job *job)
         return respond_error(
             job->request, 409,
             "all are voters, but the one that shall lead is known by another "
-            "address: the requested leader's address is not in the member "
-            "list; see GET /cluster");
+            "address: the servers were added, but the requested leader's "
+            "address is not in the member list; see GET /cluster");
     }
     return view.raft.leader_id == view.config.members[slot].id
                ? respond_empty(job->request, 200)
@@ -182,9 +182,10 @@ static int install_leader(const struct job *job)
                ? status
                : respond_error(
                      job->request, 504,
-                     "all are voters, but the one that shall lead "
-                     "does not in time; it may yet: the leadership transfer "
-                     "timed out; GET /cluster shows the current leader");
+                     "all are voters, but the one that shall lead does not in "
+                     "time; it may yet: the servers were added, but the "
+                     "leadership transfer timed out and may still complete; "
+                     "GET /cluster shows the current leader");
 }
 
 /* ---- The handlers -------------------------------------------------------- */

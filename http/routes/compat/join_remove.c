@@ -26,7 +26,7 @@ enum { PARAMETER_BYTES = 256 };
 static int read_parameter(struct http_request *request, const char *name,
                           char text[PARAMETER_BYTES])
 {
-    char reason[96] = "";
+    char reason[192] = "";
     const char *value;
     size_t bytes;
     const size_t count =
@@ -40,11 +40,11 @@ static int read_parameter(struct http_request *request, const char *name,
                (url_decode(value, bytes, true, to, PARAMETER_BYTES - 1,
                            &length) != URL_OK ||
                 !json_is_valid_utf8(to, length))) {
-        (void)snprintf(
-            reason, sizeof(reason),
-            "%s must be UTF-8 text of at most 255 bytes, with %%XX for "
-            "what a URL cannot hold",
-            name);
+        (void)snprintf(reason, sizeof(reason),
+                       "%s must be UTF-8 text of at most 255 bytes, with %%XX "
+                       "for what a URL cannot hold: check the parameter's "
+                       "length, and percent-encode special characters",
+                       name);
     }
     text[length] = 0;
     return reason[0] == 0 ? 0 : respond_error(request, 400, reason);
@@ -98,8 +98,9 @@ static int join_leader(struct http_request *request, const cJSON *json)
                    leader == NULL ? "" : leader);
     if (!http_is_own_address(request, address)) {
         return respond_error(request, 400,
-                             "leaderAddr is not the address of this node: send "
-                             "the request to the server at leaderAddr");
+                             "leaderAddr is not the address of this node: this "
+                             "request must be sent to the server whose HTTP "
+                             "address is given in the field leaderAddr");
     }
     return respond_empty(request, 200);
 }
@@ -115,7 +116,8 @@ static int join_json(struct http_request *request, const cJSON *json)
     }
     return respond_error(request, 400,
                          "the body must have id and addr, or id, httpAddr and "
-                         "raftAddr");
+                         "raftAddr: give the new server's id, and either the "
+                         "field addr or both httpAddr and raftAddr");
 }
 
 int compat_join(struct http_request *request)

@@ -221,8 +221,9 @@ int raft_example_store_post(struct http_request *request)
     struct key key;
 
     if (text == NULL) {
-        return respond_error(request, 422,
-                             "error binding: key must be a string");
+        return respond_error(
+            request, 422,
+            "error binding: the JSON field \"key\" must be a string");
     }
     key.byte_count = strlen(text);
     if (key.byte_count > KV_MAX_KEY_BYTES) {
@@ -240,8 +241,8 @@ int raft_example_store_post(struct http_request *request)
         cJSON_GetObjectItemCaseSensitive(request->json, "value") == NULL) {
         http_warn_rate_limited(
             request->http, &request->http->warned_ns,
-            "POST /store stored null under a key: the request body has no "
-            "\"value\" field, so null was used as the value");
+            "a POST /store request had no \"value\" field, so the server "
+            "stored null: make the client send a value");
     }
     return status;
 }

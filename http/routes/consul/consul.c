@@ -112,12 +112,14 @@ int consul_check_request(struct http_request *request)
                       {"ns", "default", 400},
                       {"partition", "default", 400}};
     struct consul_param value;
-    char reason[64];
+    char reason[128];
 
     for (size_t i = 0; i < sizeof(parameters) / sizeof(parameters[0]); i++) {
         if (consul_find_param(request, parameters[i].name, &value) &&
             value.bytes > 0 && strcmp(value.text, parameters[i].only) != 0) {
-            (void)snprintf(reason, sizeof(reason), "the only %s here is %s",
+            (void)snprintf(reason, sizeof(reason),
+                           "the only %s here is %s: this server supports no "
+                           "other value for that query parameter",
                            parameters[i].name, parameters[i].only);
             return respond_error(request, parameters[i].status, reason);
         }
@@ -244,8 +246,9 @@ int consul_unknown_route(struct http_request *request)
     if (strstr(unsupported, word) != NULL) {
         return respond_error(
             request, 501,
-            "this server keeps keys and sessions: Consul's service catalog and "
-            "other APIs are not implemented");
+            "this server keeps keys and sessions: it implements Consul's APIs "
+            "for keys and sessions, but not the service catalog or the API "
+            "that you requested");
     }
     return response_send(
         request, &(struct http_response){.status = 404, .consul_index = 1});

@@ -382,7 +382,8 @@ int consul_kv_delete(struct http_request *request)
     if (status == 0 && cas && recurse) {
         status = respond_error(
             request, 400,
-            "cas is for one key: ?cas cannot be combined with ?recurse");
+            "cas is for one key: a check-and-set (?cas) deletes a single key, "
+            "so it cannot be combined with ?recurse");
     }
     if (status == 0) {
         status = consul_number_param(request, "cas", &removal.index);

@@ -155,7 +155,9 @@ static const char *parse_session(const struct http_request *request,
     if (has_other_checks(json, "Checks") ||
         has_other_checks(json, "NodeChecks") ||
         cJSON_GetArraySize(cJSON_GetObjectItem(json, "ServiceChecks")) > 0) {
-        return "Missing check: only the serfHealth check is supported";
+        return "Missing check: this server has no health checks; omit the "
+               "session's checks, or list only Consul's default check, "
+               "serfHealth";
     }
     /* "Node" must be the first field of the session's JSON.
      * consul_session_node() searches by node name, and compares only the start
@@ -206,9 +208,10 @@ static int create(struct http_request *request, const uint8_t *value,
         operation.session = choose_id(request);
         const int status =
             operation.session == 0
-                ? respond_error(request, 500,
-                                "no random bits: the system's random number "
-                                "source failed")
+                ? respond_error(
+                      request, 500,
+                      "no random bits: cannot choose a session id, because the "
+                      "system's random number source failed")
                 : submit_conditional_write(request, &operation, &outcome);
 
         if (status != 0) {
@@ -217,8 +220,10 @@ static int create(struct http_request *request, const uint8_t *value,
         if (outcome.result != KV_DONE && request->idempotency_key != NULL) {
             return respond_error(
                 request, 409,
-                "the number of Idempotency-Key was used for another write: "
-                "nothing was done; use a new sequence number for each write");
+                "the number of Idempotency-Key was used for another write: the "
+                "sequence number in the Idempotency-Key header was already "
+                "used, so nothing was done; use a new sequence number for each "
+                "write");
         }
     }
     session_id_format(operation.session, id);
@@ -384,9 +389,11 @@ static int respond_with_sessions(struct http_request *request, uint64_t id,
         return respond_with_writer(request, write_list, &list);
     }
     return request_was_forwarded(request)
-               ? respond_error(request, 413,
-                               "the list is over 16 MiB long: send the request "
-                               "directly to the leader, or add ?stale")
+               ? respond_error(
+                     request, 413,
+                     "the list is over 16 MiB long: a follower cannot relay so "
+                     "large a response; send the request directly to the "
+                     "leader, or add ?stale to read from the follower")
                : send_in_parts(request, &list, index);
 }
 

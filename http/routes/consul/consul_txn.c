@@ -173,8 +173,9 @@ static const char *read_operation(const cJSON *json, struct parsed *parsed,
         }
     }
     if (has_misnamed_value(json, op->type)) {
-        return "Value is missing and another field is unknown: put the value, "
-               "in base64, in the field Value";
+        return "Value is missing and another field is unknown: a field name "
+               "may be misspelled; put the value, in base64, in the field "
+               "Value";
     }
     op->key = (const uint8_t *)key;
     op->key_bytes = strlen(key);
@@ -398,9 +399,11 @@ static void put_response(struct http_request *request, FILE *out,
         response->status = 409;
         (void)fputs("{\"Results\":null,\"Errors\":[", out);
         if (!put_errors(out, t)) {
-            (void)fputs("{\"OpIndex\":0,\"What\":\"this is a retry of a "
-                        "transaction that failed when it was first sent\"}",
-                        out);
+            (void)fputs(
+                "{\"OpIndex\":0,\"What\":\"this is a retry of a transaction "
+                "that failed when it was first sent: it was not run again, and "
+                "the original error is no longer known\"}",
+                out);
         }
         (void)fputs("]}", out);
         return;
@@ -435,7 +438,8 @@ static int execute(struct http_request *request, struct txn *t)
     if (getentropy(&t->got.ticket, sizeof t->got.ticket) != 0) {
         return respond_error(
             request, 500,
-            "no random bits: the system's random number source failed");
+            "no random bits: cannot start the transaction, because the "
+            "system's random number source failed");
     }
     t->command.ticket = t->got.ticket |= 1;
     kv_txn_begin(kv, &t->got);

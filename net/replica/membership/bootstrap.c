@@ -147,8 +147,8 @@ void bootstrap_wait_reason(const struct server *server, char *reason,
             missing = missing != NULL ? missing : peer;
         } else if (hello->cluster_id != 0) {
             snprintf(reason, bytes,
-                     "an invitation: %s belongs to a cluster already; add this "
-                     "server as a new member with %s%s",
+                     "an existing cluster to add this server: %s is already a "
+                     "member; use %s%s",
                      peer, server->options->advice->to_add,
                      server->options->advice->if_majority_lost);
             return;
@@ -168,9 +168,9 @@ void bootstrap_wait_reason(const struct server *server, char *reason,
         snprintf(reason, bytes, "%s to be up", missing);
     } else if (older != NULL) {
         snprintf(reason, bytes,
-                 "%s: that server runs an older version. Upgrade it, or put "
-                 "its address first in its own peer list so that it bootstraps "
-                 "the cluster",
+                 "%s: that server runs an older version. Upgrade that server, "
+                 "or list it first in its own peer list: in older versions, "
+                 "the first peer creates the cluster",
                  older);
     } else if (bootstrapper != NULL) {
         snprintf(reason, bytes, "%s to bootstrap the cluster", bootstrapper);
@@ -244,7 +244,8 @@ void bootstrap_check_peers(struct server *server, char *reason, size_t bytes)
             return;
         }
         if (*reason == '\0' && hello->details.initial_id_sum == 0) {
-            snprintf(reason, bytes, "%s to reach all the servers in its list",
+            snprintf(reason, bytes,
+                     "%s to connect to all of the cluster's initial servers",
                      peer.address);
         }
     }

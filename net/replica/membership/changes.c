@@ -71,7 +71,8 @@ void changes_on_finished(void *self, uint64_t change_id,
              outcome == RAFT_CHANGE_DONE ? "done"
              : outcome == RAFT_CHANGE_FAILED
                  ? "failed: a new server is too far behind"
-                 : "unknown: the next leader may complete the change");
+                 : "unknown: this server lost leadership, but the next leader "
+                   "may complete the change");
     log_end(&line);
     if (c->request == NULL || !c->submitted ||
         change_id != c->wanted.change_id) {

@@ -95,11 +95,11 @@ static void send_to_leader(struct server *server,
         const enum request_outcome outcome =
             change->sent_term != 0 ? REQUEST_UNKNOWN : REQUEST_CONFLICT;
 
-        results_add_admin(server, release_slot(change), outcome,
-                          "this server is not the leader, and the leader runs "
-                          "an older version; call this function on the leader: "
-                          "%s",
-                          server->status.leader_raft);
+        results_add_admin(
+            server, release_slot(change), outcome,
+            "the leader runs an older version, which does not accept forwarded "
+            "membership changes; request the change on the leader: %s",
+            server->status.leader_raft);
         return;
     }
     put_u64(message + ID_AT, change->id);

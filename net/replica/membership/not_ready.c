@@ -20,11 +20,11 @@ void not_ready_join_reason(const struct server *server, char *reason,
                  options->join);
         return;
     }
-    snprintf(
-        reason, bytes,
-        "an invitation into a cluster: %s; or %s, if it is the first server",
-        server->options->advice->to_join,
-        server->options->advice->to_bootstrap);
+    snprintf(reason, bytes,
+             "a cluster to add this server: %s. If this is the cluster's first "
+             "server, %s",
+             server->options->advice->to_join,
+             server->options->advice->to_bootstrap);
 }
 
 void not_ready_log_uninitialized(struct server *server, const char *reason)
@@ -85,8 +85,9 @@ static void write_join_advice(const struct server *server, const char *prefix,
     const char *const rejection = server->join.rejection_reason;
 
     if (server->join.is_requesting) {
-        snprintf(reason, bytes, "%s it is asking to join the cluster%s%s",
-                 prefix, *rejection == '\0' ? "" : ": ", rejection);
+        snprintf(reason, bytes,
+                 "%s this server is asking to join the cluster%s%s", prefix,
+                 *rejection == '\0' ? "" : ": ", rejection);
     } else {
         snprintf(reason, bytes, "%s %s", prefix,
                  server->options->advice->to_join);
@@ -156,11 +157,11 @@ void not_ready_leaderless_reason(const struct server *server, char *reason,
                  status.writes_vote ? "the disk of this server"
                                     : "the disks of the other servers");
     } else if (voters.yes >= voters.majority) {
-        snprintf(
-            prefix, sizeof prefix,
-            "no leader is known yet: %zu of %zu members up; if this persists, "
-            "this server may have been removed from the cluster:",
-            voters.yes, voters.voters);
+        snprintf(prefix, sizeof prefix,
+                 "no leader is known yet: %zu of %zu members up, which is "
+                 "enough to elect one. If this persists, this server may have "
+                 "been removed from the cluster:",
+                 voters.yes, voters.voters);
         write_join_advice(server, prefix, reason, bytes);
     } else {
         snprintf(reason, bytes,

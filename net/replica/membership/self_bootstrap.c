@@ -57,8 +57,8 @@ bool self_bootstrap_must_yield(const struct server *server, char *reason,
         snprintf(
             reason, bytes,
             "a member of another cluster, at %s, looks for the server that was "
-            "here: this address belongs to a member of that cluster; add this "
-            "server to that cluster with %s, or stop that member",
+            "here: that cluster lists this server's address as a member's; add "
+            "this server with %s, or stop the server that is contacting it",
             self_bootstrap->expected_by.raft_address,
             server->options->advice->to_add);
         return true;
@@ -66,16 +66,17 @@ bool self_bootstrap_must_yield(const struct server *server, char *reason,
     if (*join == '\0') {
         snprintf(reason, bytes,
                  "a member of another cluster looks for the server that was "
-                 "here: this address belongs to a member of that cluster; to "
-                 "rejoin, start this one with %s %s, or stop that member",
+                 "here: that cluster lists this server's address as a "
+                 "member's; to rejoin, start this server with %s %s, or stop "
+                 "the server that is contacting it",
                  join_flag, self_bootstrap->expected_by.http_address);
         return true;
     }
     const char *const rejection = server->join.rejection_reason;
 
     snprintf(reason, bytes,
-             "its own cluster holds nothing: this server is waiting for the "
-             "cluster of %.150s to admit this server%s%s",
+             "its own cluster holds nothing: this server has no data, and is "
+             "waiting for the cluster of %.150s to admit it%s%s",
              join, *rejection == '\0' ? "" : ": ", rejection);
     return true;
 }
@@ -84,8 +85,9 @@ void self_bootstrap_on_expected(struct server *server,
                                 const struct net_hello *by)
 {
     struct self_bootstrap *self_bootstrap = &server->join.self_bootstrap;
-    char reason[384] = "this server's cluster has data that the other cluster "
-                       "lacks: stop one of the two clusters";
+    char reason[384] = "this server's cluster has data of its own, so it "
+                       "cannot join the cluster that is contacting it: stop "
+                       "the cluster that you do not want to keep";
     struct log_line line;
 
     self_bootstrap->expected_by = *by;
@@ -94,10 +96,11 @@ void self_bootstrap_on_expected(struct server *server,
         return;
     }
     self_bootstrap->warned = true;
-    log_begin(&line, LOG_WARN,
-              self_bootstrap_must_yield(server, reason, sizeof reason)
-                  ? "rejecting all requests"
-                  : "another cluster looks for the server that was here");
+    log_begin(
+        &line, LOG_WARN,
+        self_bootstrap_must_yield(server, reason, sizeof reason)
+            ? "rejecting all requests"
+            : "another cluster expects one of its members at this address");
     log_text(&line, "why", reason);
     log_text(&line, "sought_by", by->raft_address);
     log_end(&line);

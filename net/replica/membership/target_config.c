@@ -286,16 +286,16 @@ bool target_config_has_quorum(const struct server *server, char *reason,
         }
     }
     snprintf(reason, bytes,
-             "not heard: %s. Only %zu of %zu members would be up, and each "
-             "write needs %zu: nothing was changed",
+             "not heard: cannot reach %s. The change would leave %zu of %zu "
+             "members up, and each write needs %zu: nothing was changed",
              unreachable, reachable, count, majority);
     const char *const force_option = server->options->advice->force_option;
 
     if (force_option != NULL) {
         used = strlen(reason);
         snprintf(reason + used, bytes - used,
-                 ". %s makes the change anyway, but writes then fail until "
-                 "enough members are back",
+                 ". Add %s to do it anyway; writes then fail until enough "
+                 "members are back",
                  force_option);
     }
     return reachable >= majority;

@@ -24,12 +24,12 @@ int seed_snapshot_choose_index(raft_index last, raft_index *index,
         return 0;
     }
     *error = (struct storage_error){.problem = STORAGE_EIO};
-    (void)snprintf(
-        error->text, sizeof(error->text),
-        "log index %llu is ahead of this machine's clock. A recovered cluster "
-        "computes its first log index from the current time, and that index "
-        "must be higher than the old ones: correct the clock, then try again",
-        (unsigned long long)last);
+    (void)snprintf(error->text, sizeof(error->text),
+                   "this machine's clock seems to be behind. A recovered "
+                   "cluster computes its first log index from the current "
+                   "time, and that index must be higher than the old last "
+                   "index, %llu: correct the clock, then try again",
+                   (unsigned long long)last);
     return -1;
 }
 

@@ -72,8 +72,7 @@ static const char *reason_of(const struct raft_rule_event *event)
     static const char *const reasons[RAFT_RULE_COUNT] = {
         [ALL_2] = "a higher term",
         [CND_3] = "another server leads this term",
-        [MB_7] =
-            "this server is not in the newly committed configuration (C_new)",
+        [MB_7] = "a committed membership change has removed this server",
         [CQ_1] = "no response from a majority within an election timeout",
         [PV_1] = "the election timed out; running PreVote before the next one",
     };
@@ -202,9 +201,9 @@ static void log_own_address(const struct server *server,
         return;
     }
     log_begin(&line, LOG_INFO,
-              "the configuration lists a different address for this server: if "
-              "the old address stops working, the leader will replace it with "
-              "the current one");
+              "the configuration lists an old address for this server: if the "
+              "old address stops working, the leader will switch to the "
+              "address that this server announces");
     log_text(&line, "known", config->members[slot].address);
     log_text(&line, "announced", server->raft_advertise);
     log_end(&line);

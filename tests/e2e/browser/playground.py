@@ -203,7 +203,7 @@ class Playground(Student):
     def test_mistakes(self):
         self.do('S1 times out', 'deliver all')
         for text, problem in (
-                ('servers 5\nelct S1\n', "line 2: 'elct': no such verb"),
+                ('servers 5\nelct S1\n', "line 2: 'elct': no such command"),
                 ('servers 99\nelect S1\n', 'line 1: '),
                 ('title Just begun', ''),
                 ('servers 5\nelect S1\n\nelect S9\n', 'line 4: ')):
@@ -306,7 +306,7 @@ class Playground(Student):
         """Those of Windows, too; what is no story is named, and changes nothing."""
         for name, content, problem in (
                 ('a.raft', b'\xef\xbb\xbfServers 3\r\nelect S1\r', ''),
-                ('b.raft', b'servers 3\nelct S1\n', "line 2: 'elct': no such verb"),
+                ('b.raft', b'servers 3\nelct S1\n', "line 2: 'elct': no such command"),
                 ('c.txt', b'Dear students,\n', 'c.txt is not a scenario. '),
                 ('d.txt', 'servers 3\n'.encode('utf-16'), 'd.txt is UTF-16. Save it as UTF-8'),
                 ('d.txt', 'servers 3\n'.encode('utf-16-be'), 'd.txt is UTF-16. '),
@@ -544,7 +544,7 @@ class Playground(Student):
         self.browser.until('whole.end === 10')
         self.assertEqual(led(), ['t1', '', 't3', 't3,t4'])
         self.browser.run("jump(6)")
-        self.assertIn('The vote is split in term 2: S2 and S5 have 2 votes each, and 3 are needed.', self.text('now'))
+        self.assertIn('The vote is split in term 2: S2 and S5 have 2 votes each, and a candidate needs 3 to win.', self.text('now'))
 
     def test_split_vote(self):
         """One click, whoever leads or not."""

@@ -118,16 +118,19 @@ TEST(one_wrong_line_refuses_the_file)
     refuses("", ": the file contains no keys or tokens");
     refuses("# all of it\n", ": the file contains no keys or tokens");
     refuses("link " KEY "\r\n\r\n" TOKEN "\r\n",
-            ", line 3: expected 'link KEY', 'admin NAME TOKEN' or 'write|read "
-            "NAME TOKEN [PREFIX]'");
-    refuses("link\n", ", line 1: expected 'link KEY'");
-    refuses("link " KEY " " TOKEN, ", line 1: expected 'link KEY'");
+            ", line 3: expected a key for connections between servers ('link "
+            "KEY'), or a client's token ('admin NAME TOKEN' or 'write|read "
+            "NAME TOKEN [PREFIX]')");
+    refuses("link\n", ", line 1: expected a key for connections");
+    refuses("link " KEY " " TOKEN, ", line 1: expected a key for connections");
     refuses("link 5c0c5a", ", line 1: a key must have 32 to 128 ASCII "
                            "characters, and a token 16 to 128");
     refuses("link \xc3\xa9" KEY, "ASCII characters");
-    refuses("admin " TOKEN, ", line 1: expected 'link KEY', ");
-    refuses("read a " TOKEN " app/ b", ", line 1: expected 'link KEY', ");
-    refuses("admin ops " TOKEN " app/", ", line 1: expected 'link KEY', ");
+    refuses("admin " TOKEN, ", line 1: expected a key for connections");
+    refuses("read a " TOKEN " app/ b",
+            ", line 1: expected a key for connections");
+    refuses("admin ops " TOKEN " app/",
+            ", line 1: expected a key for connections");
     refuses("read a 8f13c08f13c08f1", "a token 16");
     refuses("read a " TOKEN "\xc3\xa9", "ASCII characters");
     refuses("read a " TOKEN "\nread b " TOKEN,

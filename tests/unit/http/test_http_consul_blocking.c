@@ -209,7 +209,8 @@ HTTP_TEST(a_request_that_found_no_leader_says_why, f)
     http_fixture_set_mode(f, MOCK_FOLLOWER);
     f->http->leader_wait_ms = 0;
     expect(ask(f, "w?raw"), 500,
-           "the leader cannot be reached at " OTHER_LEADER ": nothing was done",
+           "the leader cannot be reached at " OTHER_LEADER
+           ": the request was not forwarded, so nothing was done; try again",
            "");
 }
 

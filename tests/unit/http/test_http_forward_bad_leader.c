@@ -155,8 +155,9 @@ PAIR_TEST(a_leader_without_v1_is_no_answer, pair)
     assert_int_equal(reply.status, 500);
     assert_non_null(
         strstr((char *)reply.body,
-               "the leader is of an older version, without /v1: nothing was "
-               "done; upgrade the leader to use the Consul API (/v1)"));
+               "the leader is of an older version, without /v1: the leader's "
+               "version does not support the Consul API (/v1), so nothing was "
+               "done; upgrade the leader"));
     http_client_response_free(&reply);
     (void)close(fd);
 }

@@ -251,13 +251,16 @@ HTTP_TEST_AS(a_refused_head_is_told_why, f, setup)
          "path, encode a space as %20 and each non-ASCII byte as %XX"},
         {400, POST "Idempotency-Key: a:0\r\nContent-Length: 23\r\n\r\n" BODY,
          "Idempotency-Key is SESSION:NUMBER, with a session of PUT "
-         "/v1/session/create and a number from 1"},
+         "/v1/session/create and a number from 1: in this header, SESSION must "
+         "be an id returned by PUT /v1/session/create, and NUMBER must be 1 or "
+         "higher"},
         {409,
          POST "Idempotency-Key: "
               "00000000-0000-8000-8000-00000000000a:1\r\nContent-Length: "
               "23\r\n\r\n" BODY,
-         "the session of Idempotency-Key has ended: nothing was done; create a "
-         "new session"},
+         "the session of Idempotency-Key has ended: the session named in the "
+         "Idempotency-Key header no longer exists, so nothing was done; create "
+         "a new session"},
         {405, "PUT /key/a" LOCAL "Content-Length: 0\r\n\r\n",
          "allowed here: GET, HEAD, DELETE; to write, POST /key"},
         {404, "GET /nothing" LOCAL "\r\n",

@@ -334,7 +334,7 @@ static void check_heard(struct story *s, char *text)
     (void)pthread_mutex_unlock(&f->lock);
 }
 
-static char warning[160]; /* the last one that the server has logged */
+static char warning[256]; /* the last one that the server has logged */
 
 static void keep_warning(const char *message)
 {

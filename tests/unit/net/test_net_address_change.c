@@ -123,7 +123,7 @@ NET_TEST(who_answers_at_a_hint_says_nothing_of_the_old_address)
     add(&config, 1, "127.0.0.1:2"); /* it has moved itself */
     net_add_hint(a->net, c->listen);
     configure(a, &config);
-    UNTIL(strstr(c->all_logs, "expected to reach server") != NULL);
+    UNTIL(strstr(c->all_logs, "tried to reach server") != NULL);
     const uint64_t dialled = test_peer_rejected(c);
     UNTIL(test_peer_rejected(c) > dialled);
     t_u64_eq(peer_of(a).responder_id, RAFT_NO_SERVER);

@@ -47,7 +47,7 @@ NET_TEST(servers_with_different_machine_names_do_not_connect)
     assert_false(first_peer(a).open);
     assert_string_equal(first_peer(a).other_machine,
                         "a-name-of-twenty-four-ch");
-    assert_non_null(strstr(first_peer(a).reason, "different name"));
+    assert_non_null(strstr(first_peer(a).reason, "a different state machine"));
 }
 
 NET_TEST(a_named_server_connects_to_its_name_and_to_unnamed_servers)

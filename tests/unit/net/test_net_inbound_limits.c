@@ -166,7 +166,7 @@ NET_TEST(a_mistaken_caller_has_little_time)
            mock_peer_closed(&mistaken)));
     assert_non_null(strstr(
         a->log,
-        "server 0000000000000002 expected to reach server 0000000000000005"));
+        "server 0000000000000002 tried to reach server 0000000000000005"));
     t_u64_eq(a->log_count, 1);
     mock_peer_close(&mistaken);
 }

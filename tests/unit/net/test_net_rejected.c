@@ -42,7 +42,7 @@ NET_TEST(of_two_processes_with_one_id_the_first_stays)
         test_peer_dial_address(second, sought, a->listen);
         UNTIL(test_peer_rejected(a) >= rejected + 4);
         UNTIL(count_of(second->all_logs,
-                       "another process with this server's id"));
+                       "already connected to a server with this id"));
     }
     t_u64_eq(count_of(a->all_logs, "two processes use server id"), 1);
     assert_non_null(strstr(a->all_logs, first->listen));
@@ -73,7 +73,8 @@ NET_TEST(only_a_living_member_keeps_its_double_out)
         test_peer_dial(b, a, NULL, true);
         UNTIL(test_peer_connected(b, 1)); /* the second one says nothing */
         UNTIL(mock_peer_closed(&others[i]));
-        assert_int_equal(count_of(b->all_logs, "another process") > 0, i > 0);
+        assert_int_equal(count_of(b->all_logs, "a server with this id") > 0,
+                         i > 0);
         test_peer_dial(b, NULL, NULL, true);
         mock_peer_close(&others[i]);
     }
@@ -143,11 +144,13 @@ NET_TEST(who_looks_for_somebody_else_is_logged_once)
     UNTIL(test_peer_rejected(wiped) >= 8);
     UNTIL(wiped->log_count >= 2);
     t_u64_eq(wiped->log_count, 2);
-    t_u64_eq(count_of(wiped->all_logs, "server 0000000000000001 expected to "
-                                       "reach server 0000000000000002"),
-             1);
     t_u64_eq(
-        count_of(wiped->all_logs, "server 0000000000000003 expected to reach "),
+        count_of(
+            wiped->all_logs,
+            "server 0000000000000001 tried to reach server 0000000000000002"),
+        1);
+    t_u64_eq(
+        count_of(wiped->all_logs, "server 0000000000000003 tried to reach "),
         1);
     test_peer_dial_address(a, 4, wiped->listen); /* another reason */
     UNTIL(wiped->log_count == 3);

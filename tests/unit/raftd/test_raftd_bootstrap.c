@@ -85,7 +85,7 @@ NET_TEST(nobody_founds_beside_a_cluster)
 
     strcpy(server.raft_advertise, "0:1"); /* before all others */
     UNTIL(test_peer_open_to(self, OTHER));
-    assert_non_null(strstr(waits_for(), "belongs to a cluster already"));
+    assert_non_null(strstr(waits_for(), "is already a member"));
 }
 
 /* Versions up to 4 found if they are the first of their own list. */
@@ -102,9 +102,9 @@ NET_TEST(nobody_founds_beside_an_older_version)
     mock_peer_send_hello(&old, OTHER, 0, SELF);
     UNTIL(test_peer_open_to(self, OTHER));
     assert_non_null(strstr(
-        waits_for(),
-        ": that server runs an older version. Upgrade it, or put its address "
-        "first in its own peer list so that it bootstraps the cluster"));
+        waits_for(), ": that server runs an older version. Upgrade that "
+                     "server, or list it first in its own peer list: in older "
+                     "versions, the first peer creates the cluster"));
     mock_peer_close(&old);
     close(listen_fd);
 }

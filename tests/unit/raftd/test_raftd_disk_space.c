@@ -112,9 +112,9 @@ SESSIONS_TEST(without_room_only_deleting_goes_on)
         assert_int_equal(refuses(&op, &answer), rows[i].adds);
         if (rows[i].adds) {
             assert_int_equal(answer.outcome, REQUEST_BUSY);
-            assert_non_null(strstr(
-                answer.reason,
-                ": delete data, or free disk space there: nothing was done"));
+            assert_non_null(strstr(answer.reason,
+                                   ": delete data, or free up disk space "
+                                   "there: nothing was done"));
         }
         look(100 * MIB, 2);
         assert_false(refuses(&op, &answer));

@@ -144,7 +144,7 @@ TEST(force_on_no_member_needs_an_address)
                              "with --raft-advertise HOST:PORT\n");
     advertise_new(&fixture);
     assert_int_equal(recovery_run(&fixture, false), EXIT_USAGE);
-    report_has(&fixture, "not a member");
+    report_has(&fixture, "not among the members");
     assert_int_equal(recovery_run(&fixture, true), 0);
     assert_int_equal(recovery_outcome(&fixture), RECOVERY_NEW_CLUSTER);
     t_u64_eq(recovery_assert_new_cluster(&fixture, "new:7"),
@@ -271,9 +271,10 @@ TEST(force_refuses_a_log_of_a_later_time)
     advertise_new(&fixture);
     recovery_assert_rejected(
         &fixture, EXIT_IO,
-        " is ahead of this machine's clock. A recovered cluster computes its "
-        "first log index from the current time, and that index must be higher "
-        "than the old ones: correct the clock, then try again\n");
+        "this machine's clock seems to be behind. A recovered cluster computes "
+        "its first log index from the current time, and that index must be "
+        "higher than the old last index, 1152921504606846976: correct the "
+        "clock, then try again\n");
     recovery_destroy(&fixture);
 }
 

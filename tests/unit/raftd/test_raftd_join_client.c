@@ -133,10 +133,10 @@ TEST_AROUND(he_is_asked_as_raft_example_is, set_up, tear_down)
     assert_string_equal(heard, head);
 }
 
-#define STAYS                                                             \
-    "raftd-2.raftd.default.svc.cluster.local:9081 has a cluster of its "  \
-    "own and stays in it: a server that holds data or is adding members " \
-    "cannot join another cluster; restart it with an empty directory"
+#define STAYS                                                                  \
+    "raftd-2.raftd.default.svc.cluster.local:9081 has a cluster of its own "   \
+    "and stays in it: that server's cluster holds data or is adding members, " \
+    "so it cannot join this one; restart it with an empty directory"
 
 TEST_AROUND(a_long_reason_is_kept_to_its_end, set_up, tear_down)
 {
@@ -186,7 +186,8 @@ TEST_AROUND(each_reason_is_said_once, set_up, tear_down)
     assert_string_equal(join_client.reasons[2],
                         "that server responded with status 404");
     assert_string_equal(join_client.reasons[3],
-                        "that server has no cluster either: to create a "
+                        "the server given in -join does not belong to a "
+                        "cluster yet: to create a "
                         "cluster, start one server with -bootstrap");
 }
 
@@ -226,9 +227,10 @@ TEST_AROUND(a_yes_that_nothing_follows_is_a_reason, set_up, tear_down)
         answer_text(HEAD("200 OK") "{}");
     }
     asked_again_after(2);
-    assert_string_equal(join_client.reasons[1],
-                        "the join request was accepted, but no leader has "
-                        "contacted this server at 127.0.0.1:9");
+    assert_string_equal(
+        join_client.reasons[1],
+        "the join request was accepted, but no leader has "
+        "contacted this server at its Raft address, 127.0.0.1:9");
 }
 
 TEST_AROUND(hostile_answers_are_reasons_too, set_up, tear_down)
@@ -263,8 +265,8 @@ TEST_AROUND(hostile_answers_are_reasons_too, set_up, tear_down)
     assert_string_equal(join_client.reasons[0],
                         "the response from that address is not HTTP");
     assert_string_equal(join_client.reasons[1],
-                        "no HTTP response: if this is the server's Raft "
-                        "address, use its -haddr instead");
+                        "no HTTP response: check that -join gives a member's "
+                        "HTTP address (its -haddr), not its Raft address");
     assert_string_equal(join_client.reasons[2],
                         "that server responded with status 422");
     assert_memory_equal(join_client.reasons[3],

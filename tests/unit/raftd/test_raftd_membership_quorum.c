@@ -101,10 +101,10 @@ static void is_refused(const char *why)
     assert_false(status.changing);
 }
 
-#define REFUSED                                                          \
-    "not heard: party. Only 1 of 2 members would be up, and each write " \
-    "needs 2: nothing was changed. ?force makes the change anyway, but " \
-    "writes then fail until enough members are back"
+#define REFUSED                                                             \
+    "not heard: cannot reach party. The change would leave 1 of 2 members " \
+    "up, and each write needs 2: nothing was changed. Add ?force to do it " \
+    "anyway; writes then fail until enough members are back"
 
 static const struct request_member one = {.id = 1}, two = {.id = AWAY},
                                    three = {.id = HEARD};

@@ -40,8 +40,7 @@ static void given_blank(void)
 TEMP_DIR_TEST(the_whole_reason_is_shown, temp_dir)
 {
     static const char says[] =
-        " belongs to a cluster already; add this server as a new member with "
-        "PUT /cluster on that cluster";
+        " is already a member; use PUT /cluster on that cluster";
     const struct test_peer *other = test_peer_create_open(2, 7);
     struct test_peer *self = test_peer_create_open(1, 0);
     const char *behind_127 = other->listen + 3;
@@ -58,8 +57,11 @@ TEMP_DIR_TEST(the_whole_reason_is_shown, temp_dir)
     test_peer_dial_address(self, 0, options.peers[0]);
     UNTIL(test_peer_open_to(self, 2));
     why = why_not_ready(temp_dir);
-    assert_int_equal(strncmp(why, "blank: waiting for an invitation: 00", 36),
-                     0);
+    assert_int_equal(
+        strncmp(why,
+                "blank: waiting for an existing cluster to add this server: 00",
+                61),
+        0);
     assert_non_null(strstr(why, behind_127));
     assert_string_equal(strstr(why, behind_127) + strlen(behind_127), says);
     (void)test_peer_teardown(NULL);
@@ -70,9 +72,10 @@ TEMP_DIR_TEST(a_server_alone_waits_for_an_invitation, temp_dir)
     given_blank();
     assert_string_equal(
         why_not_ready(temp_dir),
-        "blank: waiting for an invitation into a cluster: start this server "
-        "with -join HOST:PORT, or add it with PUT /cluster; or start it with "
-        "-bootstrap, if it is the first server");
+        "blank: waiting for a cluster to add this server: start this server "
+        "with -join HOST:PORT (a member's HTTP address), or add it with PUT "
+        "/cluster. If this is the cluster's first server, start it with "
+        "-bootstrap");
 }
 
 TEMP_DIR_TEST(who_asks_waits_for_those_it_asks, temp_dir)

@@ -84,25 +84,25 @@ TEST_AROUND(disk_lacks_entries, begin, end)
 TEST_AROUND(snapshot_is_of_another_index, begin, end)
 {
     meta()->last_index = 4;
-    assert_found("last applied a different entry");
+    assert_found("the state in the snapshot ends at a different entry");
 }
 
 TEST_AROUND(snapshot_is_of_another_term, begin, end)
 {
     meta()->last_term = 1;
-    assert_found("last applied a different entry");
+    assert_found("the state in the snapshot ends at a different entry");
 }
 
 TEST_AROUND(snapshot_has_other_members, begin, end)
 {
     meta()->config.members[0].id = 2;
-    assert_found("records the wrong cluster configuration");
+    assert_found("does not record the cluster configuration");
 }
 
 TEST_AROUND(snapshot_has_a_later_configuration, begin, end)
 {
     meta()->config.index = 2;
-    assert_found("records the wrong cluster configuration");
+    assert_found("does not record the cluster configuration");
 }
 
 TEST_AROUND(disk_has_another_snapshot_than_the_core, begin, end)
@@ -121,7 +121,7 @@ TEST_AROUND(disk_has_another_snapshot_than_the_core, begin, end)
 TEST_AROUND(log_and_snapshot_differ, begin, end)
 {
     executor.server.disk.snapshot.bytes[STATE_CODEC_CHUNK_BYTES + 3]++;
-    assert_found("different entries at index 3");
+    assert_found("differs from the one in its log at index 3");
 }
 
 TEST_AROUND(something_else_was_applied, begin, end)
@@ -176,6 +176,6 @@ TEST_AROUND(node_sends_before_the_disk_is_done, begin, end)
     assert_string_equal(
         executor.violation,
         "Fig2:PS.1: the rule to persist state before responding is violated: "
-        "S1 sent a message to S2 before saving the state changes that the "
-        "message depends on to disk");
+        "S1 sent a message to S2 before saving the state that the message "
+        "depends on to disk");
 }

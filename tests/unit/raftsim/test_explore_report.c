@@ -40,7 +40,7 @@ TEST(shortest_way_to_a_second_leader_is_printed)
               "both elected leader in term 1\n"
               "# Found by raftsim --explore --world tiny, 3 events "
               "from the initial state.\n# No shorter counterexample "
-              "exists within the model's bounds.\n"
+              "exists within the bounds of that model (--world).\n"
               "servers  3\n"
               "options  paper election=2..2 heartbeat=1\n"
               "timeout  S1\n"

@@ -63,11 +63,13 @@ TEST(a_run_that_cannot_be_shrunk_is_written_whole)
     t_u64_eq(file.line_count, file.original_line_count);
     assert_begins(file.path,
                   "# Liveness: without faults there is no leader\n"
-                  "# To repeat the original run: raftsim --random "
-                  "--seeds 4 --events 300\n"
-                  "# This is the complete run. Replaying it reports no "
-                  "failure, because only the\n# final checks of a random run "
-                  "detect this one. That is also why it cannot be shrunk.\n"
+                  "# To repeat the original run: raftsim --random --seeds 4 "
+                  "--events 300\n"
+                  "# This is the complete run. The failure was found by the "
+                  "checks at the end of a\n"
+                  "# random run, which a replay omits. A replay therefore "
+                  "reports no failure, and\n"
+                  "# raftsim cannot reduce the run to a shorter scenario.\n"
                   "servers 5\n"
                   "options paper ");
 

@@ -176,8 +176,9 @@ TEST(what_never_came_up_is_named)
     t_u64_eq(chaos_count_missing(&totals, out), 3);
     assert_int_equal(fclose(out), 0);
     assert_string_equal(
-        text, "never happened: process pauses followed by a clock jump\n"
-              "never happened: Fig2:AE.4 taken\n"
-              "never happened: Sec542:CM.1 declined\n");
+        text,
+        "never happened: pauses of a server, after which its clock jumped\n"
+        "never happened: Fig2:AE.4 taken\n"
+        "never happened: Sec542:CM.1 declined\n");
     free(text);
 }

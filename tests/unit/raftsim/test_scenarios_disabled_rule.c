@@ -30,8 +30,8 @@ static const struct trial trials[] = {
     {"PS_1",
      "disk S1 slow=60\nelect S1 term=1 votes=S2\nrun\ncrash S1\nrestart S1\n"
      "elect S1 term=1\n",
-     "Fig3:ES: S1 was elected leader of term 1 twice, so it can create two "
-     "different entries with the same index and term"},
+     "Fig3:ES: S1 won two elections in term 1; as leader for the second time, "
+     "it could create a different entry with the same index and term"},
     {"UP_1", "elect S1 term=1\nput S1 x=1\ndrop S1>S3\nrun\nelect S3 term=2\n",
      "Fig3:LC: S3 is leader of term 2 but lacks committed entry 1"},
     {"LDR_4", "elect S1 term=1\nput S1 x=1\ndrop S1>*\nrun\nelect S2 term=2\n",
@@ -215,9 +215,9 @@ TEST(violates_accepts_only_the_named_violation)
         .lines = "timeout S1\ntimeout S2\nviolates Fig3:ES\ntick\n"};
 
     assert_string_equal(play("without", &named), "");
-    assert_string_equal(
-        play("with", &named),
-        "'Fig3:ES': expectation failed: no safety property has been violated");
+    assert_string_equal(play("with", &named),
+                        "'Fig3:ES': expectation failed: this line expects a "
+                        "violation, but no safety property has been violated");
     assert_string_equal(play("without", &other), two_leaders);
     assert_string_equal(play("without", &continued), two_leaders);
 }

@@ -164,15 +164,21 @@ TEST(clients_hear_what_came_of_it)
 
 TEST(clients_hear_what_came_of_a_numbered_write)
 {
-    must_hear_last(
-        "servers 1\nelect S1\n"
-        "put S1 7:begin 7:4 x=1 7:4 x=2\nput S1 7:3 x=3 8:1 x=4\n",
-        "S1 put 7:begin done -\nS1 put x=1 done -\nS1 put x=2 done -\n"
-        "in flight 0\n3 put\nstep S1\nstep S1\n"
-        "applied S1 4 of term 1\napplied S1 5 of term 1\nstep S1\n"
-        "taken S1 4 of term 1\n"
-        "S1 put x=3 refused the session has already used a higher sequence "
-        "number\n"
-        "S1 put x=4 refused there is no such session\n"
-        "in flight 0\n");
+    must_hear_last("servers 1\nelect S1\n"
+                   "put S1 7:begin 7:4 x=1 7:4 x=2\nput S1 7:3 x=3 8:1 x=4\n",
+                   "S1 put 7:begin done -\n"
+                   "S1 put x=1 done -\n"
+                   "S1 put x=2 done -\n"
+                   "in flight 0\n"
+                   "3 put\n"
+                   "step S1\n"
+                   "step S1\n"
+                   "applied S1 4 of term 1\n"
+                   "applied S1 5 of term 1\n"
+                   "step S1\n"
+                   "taken S1 4 of term 1\n"
+                   "S1 put x=3 refused the session has already made a write "
+                   "with a higher sequence number\n"
+                   "S1 put x=4 refused there is no such session\n"
+                   "in flight 0\n");
 }

@@ -73,7 +73,7 @@ TEST(keys_of_all_kinds_are_understood)
                    "17\r");
     pty_wait_event(&pty, 17);
     pty_type(&pty, "rS1.term=2\r"); /* never again */
-    pty_wait_for(&pty, "'S1.term=2': this condition is not true");
+    pty_wait_for(&pty, "'S1.term=2': no later event makes this condition true");
     pty_type(&pty, "g1");
     pty_wait_for(&pty, "go to event: 1");
     pty_type(&pty, "\033"); /* alone: Escape */
@@ -124,9 +124,8 @@ TEST(another_size_is_drawn_at_once)
     }
     assert_true(pty_shows(
         &pty, "S1 Sec542:CM.1 not committed: entry 2 is from term 2, but S1 "
-              "leads term 4. A leader commits only entries from its own "
-              "term by counting replicas. "
-              "raft_advance_leader_commit() raft/commit.c"));
+              "leads term 4. A leader never commits an earlier term's entry by "
+              "counting replicas. raft_advance_leader_commit() raft/commit.c"));
     pty_resize(&pty, 24, 80);
     pty_wait_frame(&pty);
     take_grid(&pty, grids[1]);

@@ -50,7 +50,7 @@ TEST(a_typed_line_is_how_the_story_goes_on)
         {"n:tic\303\274\bk\r", " event 2/2 ", TOLD "\ntick\n"},
         {"n:crash S3\ru:tick\r", "press u to undo", TOLD "\ntick\n"},
         {"n:crahs S3\r",
-         "\n 'crahs': no such verb; the closest match is crash\n", NULL},
+         "\n 'crahs': no such command; the closest match is crash\n", NULL},
         {"n:crash S4\r", "\n 'S4': no such server; ", NULL},
         {"n:deliver S2>S1\r", "\n 'S2>S1': no such message is in", NULL},
         {"n:crash S1; crash S1\r", "\n 'S1': S1 is already down", NULL},

@@ -228,7 +228,7 @@ TEST(only_what_is_new_is_played)
                      0);
     assert_string_equal(
         error.text,
-        "scenario:2: 'elct': no such verb; the closest match is elect");
+        "scenario:2: 'elct': no such command; the closest match is elect");
     is_as_played_at_once(&web_view, steps[T_COUNT(steps) - 1].text);
     web_view_close(&web_view);
 }

@@ -310,7 +310,8 @@ TEST(a_wrong_setting_is_named)
          "address '0.0.0.0:1' is nobody's address: 0.0.0.0 and :: are "
          "wildcards; give an address that other servers can connect to"},
         {"127.0.0.1:1", "a:1,b:1",
-         "address '127.0.0.1:1' is not among the servers listed in .servers"},
+         "address '127.0.0.1:1' is not among the servers listed in the "
+         ".servers setting"},
         {"127.0.0.1:1", "127.0.0.1:1,b", "servers: 'b' is not host:port"},
         {"127.0.0.1:1", "b:1,b:1", "servers: 'b:1' is listed twice"},
         {"127.0.0.1:1", "a:1,a:2,a:3,a:4,a:5,a:6,a:7,a:8,a:9,b:1",

@@ -171,8 +171,8 @@ TEST(p14_damaged_snapshot_that_is_needed_is_refused)
         assert_int_equal(fixture.error.problem, STORAGE_ECORRUPT);
         assert_non_null(strstr(fixture.error.text,
                                "d/snapshot-000000000000000f at offset "));
-        assert_non_null(strstr(fixture.error.text,
-                               "; without this snapshot, the log only starts"));
+        assert_non_null(
+            strstr(fixture.error.text, "were only in this corrupt snapshot"));
         fault_files_flip(fixture.disk, "snapshot-000000000000000f", (size_t)at,
                          4);
     }

@@ -204,7 +204,8 @@ TEST(nothing_is_done_after_leaving)
     assert_int_equal(
         storage_force_new_cluster(fixture.storage, 99, &fixture.error), -1);
     assert_non_null(strstr(fixture.error.text,
-                           "this server has switched to another cluster"));
+                           "cannot use the old cluster's log and term, because "
+                           "this server has joined another cluster"));
     storage_fixture_close(&fixture);
     t_u64_eq(fault_files_operations(fixture.disk), operations);
     bootstrap_fixture_assert_identity(&fixture, OTHER_CLUSTER, false);
