@@ -172,7 +172,7 @@ static void check_disks(struct server *server)
         /* Suggest deleting data only if the state machine can tell deletions
          * from other writes (adds_data). Otherwise we reject deletions too. */
         snprintf(status->disk_full_reason, sizeof status->disk_full_reason,
-                 "no room on the disk of %s: %sfree disk space there", names,
+                 "no room on the disk of %s: %sfree up disk space there", names,
                  server->machine.adds_data != NULL ? "delete data, or " : "");
     }
     if (disk_space->rejects_writes != was_rejecting) {
