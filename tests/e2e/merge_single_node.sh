@@ -54,15 +54,18 @@ same "node 3 has taken a write" "$status" 502
 like "and the answer says so" "$body" "*${raft[3]} has a cluster of its own and stays in it: \
 that server's cluster holds data or is adding members, so it cannot join this one; \
 restart it with an empty directory*"
+has_logged_refusals() { [ "$(grep -c 'declined to join' "${log[3]}")" -ge "$1" ]; }
+# The reply can arrive before the log line is written, and a kill would lose the line.
+wait_until 10 has_logged_refusals 1 || fail "node 3 does not log its refusal"
 kill_node 3
 start_alone 3
 wait_until 10 is_ready 3 || fail "node 3 does not come back"
 change 1 1 3
 same "also after a restart" "$status" 502
-# A server that asks to join does so each second: the logs tell of it once.
+# A joining server repeats its request every second, but the refusal is logged once.
 lines_of_both() { cat "${log[1]}" "${log[3]}" | grep -cE 'peer |declined to join'; }
-has_told_twice() { [ "$(grep -c 'declined to join' "${log[3]}")" -ge 2 ]; }
-wait_until 10 has_told_twice || fail "node 3 does not tell of it after its restart"
+wait_until 10 has_logged_refusals 2 ||
+    fail "node 3 does not log its refusal after a restart"
 before=$(lines_of_both)
 change 1 1 3
 rest 1 # beyond any limit of lines a second
