@@ -145,8 +145,8 @@ static void install(struct raft *r, const struct raft_snapshot *s,
         raft_reset_log(r, out);
     }
     /* Unlike Figure 13, load the snapshot into the state machine even if we
-     * kept the log. Compaction may have deleted entries that we never
-     * applied. */
+     * kept the entries after it. We may just have deleted earlier entries that
+     * we had not applied yet. */
     rule(out, IS_8);
     raft_advance_to_snapshot(r);
     out->install = true;
@@ -155,18 +155,20 @@ static void install(struct raft *r, const struct raft_snapshot *s,
     }
 }
 
-/* Returns true if a received snapshot is consistent with our log. The
- * snapshot's last entry is committed, so Leader Completeness (Fig3:LC) applies
- * to it. */
+/* Returns true if a received snapshot is consistent with our log. A snapshot
+ * holds only committed entries, so it must never contradict an entry that we
+ * know is committed. */
 static bool continues_log(const struct raft *r, const struct raft_snapshot *s)
 {
     if (s->last_index <= r->commit_index || r->role == RAFT_LEADER) {
-        /* We have committed this far, or we are the leader. Either way, our log
-         * must have the snapshot's last entry. */
+        /* Our log must have the snapshot's last entry. Either we have committed
+         * that index, or we have since become leader, and a leader has every
+         * committed entry (Fig3:LC). */
         return raft_log_has(&r->log, s->last_index, s->last_term);
     }
-    /* We may lack the snapshot's last entry, so check only that its term is
-     * plausible. */
+    /* The snapshot ends beyond our commit_index, so we may lack its last entry.
+     * That entry's term must still lie between the term of our last committed
+     * entry and current_term. */
     return s->last_term <= r->current_term &&
            s->last_term >= raft_log_term_at(&r->log, r->commit_index);
 }
@@ -190,7 +192,8 @@ enum raft_error raft_on_snapshot_stored(struct raft *r,
         return RAFT_EINVALID;
     }
     if (got.last_index <= stored->last_index) {
-        /* We are not receiving a newer snapshot, so expect no more chunks. */
+        /* Stop expecting chunks. The exception is when a newer snapshot began
+         * to arrive while `stored` was being saved. */
         r->receiving = (struct raft_receiving){0};
     }
     if (!rule_if(out, IS_5, stored->last_index > r->last_applied)) {

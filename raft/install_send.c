@@ -27,9 +27,9 @@
 
 /* ---- The timeout for acknowledging a snapshot chunk ---------------------- */
 
-/* Two special values of ticks_left, the timer for a snapshot chunk's
- * acknowledgment. A running timer stops at CHUNK_OVERDUE, because 0 means that
- * no chunk is in flight. */
+/* Special values of ticks_left, the timer for a snapshot chunk's
+ * acknowledgment. The timer counts down to 1 and stays there. That leaves 0
+ * free to mean that no chunk is in flight. */
 enum { NO_CHUNK_IN_FLIGHT = 0, CHUNK_OVERDUE = 1 };
 
 static bool chunk_is_in_flight(const struct raft_sending *sending)
@@ -115,8 +115,7 @@ void raft_send_chunk(struct raft *r, size_t slot, struct raft_effects *out)
     new_request(r, slot, out)->offset = sending->offset;
 
     /* Give the follower one minimum election timeout to acknowledge the chunk.
-     * This timer expires at CHUNK_OVERDUE (1), because 0 means "not
-     * running". */
+     * Add CHUNK_OVERDUE because the countdown ends at that value, not at 0. */
     sending->ticks_left = CHUNK_OVERDUE + r->settings.election_ticks_min;
 }
 

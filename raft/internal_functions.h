@@ -443,9 +443,8 @@ void raft_advance_to_snapshot(struct raft *r);
  * and there is no gap between them. */
 bool raft_start_fits_snapshot(const struct raft_start *start);
 
-/* At startup, sets the first index of the log in memory. Returns the entries
- * that the caller must copy into that log: those read from disk, from that
- * index on. */
+/* At startup, sets the index at which r->log begins. Returns the part of
+ * start->log that the caller must then copy into r->log. */
 struct raft_slice raft_place_log(struct raft *r,
                                  const struct raft_start *start);
 

@@ -81,8 +81,8 @@ static void check_leader(const struct raft *r)
             r->next_index[slot] <= last_index + 1,
             "next_index is too far past the end of the leader's log");
         /* If a follower's disk loses entries, next_index can fall to
-         * match_index or below. The leader detects and repairs that only if
-         * options.lease is on (progress.c). */
+         * match_index or below. To detect the loss, the leader needs request
+         * timestamps, which only options.lease provides (progress.c). */
         if (r->config.members[slot].id != r->settings.id &&
             r->settings.options.lease) {
             raft_assert_or(r->match_index[slot] < r->next_index[slot],

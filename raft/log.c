@@ -129,8 +129,9 @@ void raft_append_reserved(struct raft *r, struct raft_effects *out)
 
 /* Deletes the entries from index `from` onward.
  *
- * Entries that are about to be appended may be waiting in the array, just past
- * the end of the log (raft_log_reserve()). They are moved to the new end. */
+ * An append may be in progress: log->entries[] then holds log->reserved_count
+ * new entries after the log's last one. Those must be kept, and moved down to
+ * follow the shortened log. */
 void raft_log_truncate_from(struct raft_log *log, raft_index from)
 {
     const size_t old_count = log->count;

@@ -161,8 +161,8 @@ static bool set_aside(struct raft_log *log, size_t gone)
     }
     memcpy(entries, log->entries + gone, left * sizeof(*entries));
     memcpy(marks, log->marks + gone, left * sizeof(*marks));
-    /* log->forgotten holds compacted entries that are waiting to be freed. Free
-     * them now, because the next line overwrites the pointer. */
+    /* We are about to overwrite log->forgotten. First free any entries that an
+     * earlier compaction left there. */
     free_forgotten(log, SIZE_MAX);
     log->forgotten = log->entries;
     log->forgotten_count = gone;

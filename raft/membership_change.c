@@ -58,9 +58,10 @@ static bool may_begin(const struct raft *r)
     if (raft_is_changing(r) || r->config.index > r->commit_index) {
         return false;
     }
-    /* Unlike the paper, first commit an entry from our own term. Until then, a
-     * configuration that an earlier leader left on another server could still
-     * be committed (Ongaro, raft-dev mailing list, 2015). */
+    /* An earlier leader may have left an unfinished membership change on
+     * another server. Once we commit an entry from our own term, that change
+     * can no longer compete with ours. This check is not in the paper (Ongaro,
+     * raft-dev mailing list, 2015). */
     return raft_own_term_is_committed(r);
 }
 
@@ -100,9 +101,10 @@ static enum raft_error begin(struct raft *r, struct raft_effects *out)
     return err;
 }
 
-/* Handles a membership change that adds and removes no servers. We still commit
- * a configuration entry before reporting success, because a newer leader may
- * have changed the members without our knowledge. */
+/* Handles a request for the members that we already have, by appending the
+ * configuration again. We cannot report success at once, because a newer leader
+ * may have changed the members. Committing the entry proves that we are still
+ * leader. */
 static enum raft_error reappend_current_config(struct raft *r,
                                                struct raft_effects *out)
 {

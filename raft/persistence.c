@@ -146,8 +146,10 @@ enum raft_error raft_on_persisted(struct raft *r, raft_write_seq seq,
 }
 
 /* Restores current_term and voted_for from disk, and marks them and the log as
- * durable. If the log's last entry has a higher term than the saved one, adopts
- * that term and clears the vote. */
+ * durable.
+ *
+ * After a restore from backup, the log's last term may be higher than the saved
+ * current_term. In that case, adopts the log's term and clears the vote. */
 static void restore_state(struct raft *r, const struct raft_start *start)
 {
     r->current_term = r->saved_term = start->current_term;
@@ -157,9 +159,10 @@ static void restore_state(struct raft *r, const struct raft_start *start)
         /* The saved term is older than the log, perhaps after restoring a
          * backup. Adopt the log's term. */
         r->current_term = raft_log_last_term(&r->log);
-        /* We may already have voted in this term, but forgetting that is safe.
-         * We have an entry from this term and its candidates do not, so we will
-         * reject them all (section 5.4.1). */
+        /* The saved vote was for an older term. If we also voted in this term,
+         * forgetting that is safe. We hold an entry from this term, but a
+         * candidate asks for votes before it has one. So we will reject every
+         * candidate in this term (section 5.4.1). */
         r->voted_for = RAFT_NO_SERVER;
     }
 }

@@ -70,12 +70,16 @@ static bool round_is_confirmed(const struct raft *r, uint64_t round)
     return raft_has_quorum(&r->config, yes);
 }
 
-/* Returns true if a waiting read can now be answered (section 8):
+/* Returns true if a waiting read can now be answered (section 8). All of these
+ * must hold:
  *
- * 1. The leader has committed an entry from its own term. The first call that
- *    sees this sets read->read_index to commit_index.
- * 2. A majority has acknowledged the read's round of heartbeats, if it has one.
- * 3. The log is applied up to read->read_index. */
+ * 1. The leader has committed an entry from its own term.
+ * 2. A majority has acknowledged heartbeat round read->round. A round of 0
+ *    needs no acknowledgment.
+ * 3. The log is applied up to read->read_index.
+ *
+ * The first time that condition 1 holds, this function sets read->read_index to
+ * commit_index. */
 static bool may_answer(struct raft *r, struct raft_pending_read *read,
                        struct raft_effects *out)
 {
@@ -85,8 +89,9 @@ static bool may_answer(struct raft *r, struct raft_pending_read *read,
     if (read->read_index == 0) {
         read->read_index = r->commit_index;
     }
-    /* Wait for a majority to confirm our leadership. A round of 0 means that
-     * the leader's lease has already confirmed it. */
+    /* Wait until a majority answers the heartbeats sent for this read. If
+     * read->round is 0, none were needed: no other leader could exist when the
+     * read arrived (see raft_has_lease()). */
     if (read->round > 0 &&
         !rule_if(out, CL_4, round_is_confirmed(r, read->round))) {
         return false;

@@ -12,18 +12,20 @@
 #define RAFT_RULES_H
 
 enum raft_rule_kind {
-    /* An action, marked in the code by a call of rule(). */
+    /* A Raft rule that tells a server to do something, such as "apply committed
+     * entries". The code calls rule() where it does so. */
     RAFT_ACT,
-    /* A condition, marked in the code by a call of rule_if(). */
+    /* A Raft rule that tests a condition, such as "is the sender's term
+     * higher?". The code wraps the test in rule_if(). */
     RAFT_GUARD,
     /* A guarantee from Figure 3, such as Election Safety. Code that checks the
      * guarantee cites it in a comment. */
     RAFT_PROPERTY
 };
 
-/* The columns are tag, identifier, kind and description. In an identifier,
- * Sec541 means section 5.4.1 of the paper, and D9.6 means section 9.6 of
- * Ongaro's dissertation. */
+/* Each row gives a rule's name in the code, its place in the paper, its enum
+ * raft_rule_kind and a description. The place Sec541 means section 5.4.1 of the
+ * paper. D9.6 means section 9.6 of Ongaro's dissertation. */
 /* clang-format off */
 #define RAFT_RULES(X) \
   X(PS_1,  "Fig2:PS.1",  GUARD, "A server writes current_term, voted_for and its log to stable storage before it responds.") \
@@ -105,9 +107,6 @@ enum raft_rule { RAFT_RULES(RAFT_RULE_TAG) RAFT_RULE_COUNT };
 /* The names and description of one Raft rule, as shown in simulator output,
  * metrics and documents. */
 struct raft_rule_text {
-    /* The strings are arrays, because a table of pointers would count as
-     * writable global data. tests/check/purity.sh forbids such data. */
-
     char tag[8]; /* such as "AE_3" */
     /* The rule's place in the paper, such as "Fig2:AE.3" for step 3 of
      * AppendEntries in Figure 2. */

@@ -42,9 +42,9 @@ const struct raft_snapshot *raft_snapshot_of(const struct raft *r)
  * its payload. */
 enum { ENTRY_OVERHEAD_BYTES = 40 };
 
-/* Returns true if compaction should keep the entries that a follower still
- * needs. The follower must be responding, and the entries must total at most
- * twice the snapshot's size. */
+/* Returns true if compaction should keep the entries that a lagging follower
+ * still needs. They are kept only while the follower is responding, and only up
+ * to a size limit. */
 static bool should_keep_entries_for(const struct raft *r, size_t slot)
 {
     const raft_index match = r->match_index[slot];
@@ -53,13 +53,14 @@ static bool should_keep_entries_for(const struct raft *r, size_t slot)
     if (r->config.members[slot].id == r->settings.id ||
         r->peer[slot].ticks_silent >= r->settings.election_ticks_max ||
         match == 0 || match < r->log.base_index || match >= last) {
-        /* Keep entries only for a responsive follower that is known to be
-         * behind the snapshot. Its next entry must also still be in our log. */
+        /* Keep nothing for ourselves, or for a follower that is silent or whose
+         * position is unknown. There is also nothing to keep if its next entry
+         * is already gone, or comes after the snapshot. */
         return false;
     }
-    /* The limit is generous because the log keeps growing while a follower
-     * receives a snapshot. Without those entries, the follower would need
-     * another snapshot at once. */
+    /* Keep entries worth up to twice the snapshot's size; beyond that, a
+     * snapshot is much cheaper to send. With a tighter limit, a follower that
+     * has just received one snapshot might need another at once. */
     return raft_log_bytes_between(&r->log, match, last) +
                (last - match) * ENTRY_OVERHEAD_BYTES <=
            2 * r->snapshot.byte_count;
@@ -164,9 +165,9 @@ bool raft_start_fits_snapshot(const struct raft_start *start)
                                   RAFT_MAX_TERM);
 }
 
-/* At startup, sets the first index of the log in memory, and the term of the
- * entry before it. The AppendEntries consistency check needs that term. Returns
- * the entries to copy into memory. */
+/* At startup, sets the index at which r->log begins, and the term of the entry
+ * just before that index. Returns the part of start->log that the caller must
+ * then copy into r->log. */
 struct raft_slice raft_place_log(struct raft *r, const struct raft_start *start)
 {
     const struct raft_snapshot *s = start->snapshot;
@@ -175,8 +176,9 @@ struct raft_slice raft_place_log(struct raft *r, const struct raft_start *start)
     if (s != NULL && log.first_index == s->last_index + 1) {
         raft_log_reset(&r->log, s->last_index, s->last_term);
     } else if (log.count > 0 && log.first_index > 1) {
-        /* The log overlaps the snapshot, so its first entry is redundant. Drop
-         * that entry, and keep only its term for the consistency check. */
+        /* The AppendEntries consistency check needs the term of the entry just
+         * before the log. To get one, drop the log's first entry and remember
+         * its term. Nothing is lost, because the snapshot covers that entry. */
         raft_log_reset(&r->log, log.first_index, log.entries[0].term);
         log.first_index++;
         log.entries++;

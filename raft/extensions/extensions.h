@@ -14,9 +14,9 @@
 
 /* ---- Functions for PreVote (prevote.c; dissertation 9.6) ----------------- */
 
-/* Returns true while our vote in this term is still being written to disk.
- * Callers then hold off new elections, so that the current one can finish.
- * Always false if the PreVote option is off. */
+/* Returns true if PreVote is on and our vote in this term is still being
+ * written to disk. That vote may yet decide the election, so we should not help
+ * start another. */
 bool raft_vote_is_being_persisted(const struct raft *r);
 
 /* Asks the other voters whether they would vote for us in the next term, and
@@ -40,11 +40,11 @@ void raft_on_pre_vote_result(struct raft *r, const struct raft_message *m,
 void raft_postpone_election_if_ineligible(struct raft *r,
                                           struct raft_effects *out);
 
-/* ---- Functions that track leader-follower contact (check_quorum.c) ------- */
+/* ---- Functions for CheckQuorum and leader leases (check_quorum.c) -------- */
 
-/* Advances the leader's lease clock by `ticks`. Also advances the timers that
- * keep a server from voting soon after a heartbeat or a restart. check_quorum.c
- * explains leases. */
+/* Tells this server that `ticks` have passed. Advances its clock, and the
+ * timers that make it ignore RequestVote just after a heartbeat or a
+ * restart. */
 void raft_lease_tick(struct raft *r, uint32_t ticks);
 
 /* On a leader, adds `ticks` to the time since each follower last replied. */
@@ -65,10 +65,11 @@ bool raft_hears_majority(const struct raft *r, bool counts_itself);
  * majority. */
 void raft_check_quorum(struct raft *r, struct raft_effects *out);
 
-/* Returns true if the leader should send an empty heartbeat in addition to the
- * request it just sent. A slow disk can delay the reply to a snapshot chunk or
- * to resent entries (is_retry). The heartbeat is answered at once, which shows
- * that the follower is alive. */
+/* Returns true if the leader should follow the request `sent` with an empty
+ * heartbeat. is_retry says whether the request resends entries.
+ *
+ * A follower with a slow disk answers snapshot chunks and resent entries late,
+ * and could seem dead. It answers a heartbeat at once. */
 bool raft_needs_extra_heartbeat(const struct raft *r,
                                 const struct raft_message *sent, bool is_retry);
 
@@ -77,9 +78,9 @@ bool raft_needs_extra_heartbeat(const struct raft *r,
  * (check_quorum.c) are off. */
 uint32_t raft_promised_ticks(const struct raft *r);
 
-/* In each AppendEntries reply, a follower promises not to vote for some time.
- * This function records when that promise expires, so that the leader knows how
- * long it cannot be replaced. */
+/* Records how long a follower has promised not to vote, as stated in its
+ * AppendEntries reply. While a majority is bound by such promises, no other
+ * leader can be elected (see check_quorum.c). */
 void raft_record_lease_promise(struct raft *r, size_t slot,
                                const struct raft_append_entries_result *result);
 
@@ -91,9 +92,9 @@ raft_tick raft_lease_left(const struct raft *r);
  * which no other leader can be elected. */
 bool raft_has_lease(const struct raft *r);
 
-/* Keeps this server from voting for a while after a restart, if leader leases
- * are on (rule LS_2 in rules.h). A leader may still be serving reads on the
- * assumption that we will not replace it. */
+/* Keeps this server from voting for a while after a restart, if options.lease
+ * is on. Before the restart, it may have promised the leader not to vote (see
+ * check_quorum.c). */
 void raft_hold_vote_after_restart(struct raft *r, struct raft_effects *out);
 
 /* ---- Functions for pipelining and flow control (progress.c) -------------- */
@@ -127,7 +128,8 @@ bool raft_progress_is_in_flight(const struct raft *r, size_t slot,
 
 /* Returns true if a follower's rejection of AppendEntries is out of date,
  * because the follower has since acknowledged the entry at prev_log_index.
- * Always false if options.lease is off. */
+ *
+ * Always false without the timestamps that options.lease provides. */
 bool raft_progress_confirmed_since(const struct raft *r, size_t slot,
                                    raft_index prev_log_index);
 
@@ -136,8 +138,10 @@ bool raft_progress_confirmed_since(const struct raft *r, size_t slot,
 void raft_progress_reset(struct raft *r, size_t slot);
 
 /* Records that a follower has replied, and so still accepts us as leader.
- * Returns false if the reply is invalid or outdated, and must be ignored. The
- * last two arguments come from the reply, and tell when we sent the request. */
+ * Returns false if the reply is invalid or outdated, and must be ignored.
+ *
+ * read_round and sent_tick are values that the reply echoes from our
+ * request. */
 bool raft_record_reply(struct raft *r, size_t slot, uint64_t read_round,
                        raft_tick sent_tick);
 

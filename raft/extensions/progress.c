@@ -29,9 +29,9 @@ bool raft_record_reply(struct raft *r, size_t slot, uint64_t read_round,
         return false;
     }
     if (sent_tick < peer->valid_from) {
-        /* This reply answers a request from before we detected data loss on the
-         * follower. Ignore it, because it may acknowledge entries that are now
-         * gone. */
+        /* The follower's faulty disk has lost entries (see
+         * raft_progress_lost()). This reply is to an older request, so it may
+         * acknowledge entries that are now gone. */
         return false;
     }
     peer->ticks_silent = 0;
@@ -60,8 +60,8 @@ void raft_progress_proven(struct raft *r, size_t slot, raft_index match_index)
     }
 }
 
-/* Returns true if a follower's faulty disk has lost entries, and then resets
- * its match_index to 0.
+/* Returns true if a follower's faulty disk has lost entries. In that case, also
+ * resets the follower's match_index to 0.
  *
  * Suppose that a follower acknowledges entry 7, but rejects a later request
  * with prev_log_index 7. Then entry 7 is lost, and must not count toward a
@@ -72,17 +72,19 @@ bool raft_progress_lost(struct raft *r, size_t slot,
 {
     const bool was_confirmed = refusal->prev_log_index > 0 &&
                                refusal->prev_log_index <= r->match_index[slot];
-    /* Replies can be reordered, so check that we sent the rejected request
-     * after the acknowledgement arrived. Always false if options.lease is off,
-     * because the clock (r->now) then stays at 0. */
+    /* A delayed rejection proves nothing. We must have sent the rejected
+     * request after the follower acknowledged its entries. */
     const bool asked_later = refusal->sent_tick > r->peer[slot].proven_tick;
 
+    /* Our clock runs only if options.lease is on. Without it, asked_later is
+     * false, and a loss goes undetected. */
     if (!was_confirmed || !asked_later) {
         return false;
     }
     rule(out, LE_1);
     raft_progress_reset(r, slot);
-    /* Ignore the follower's replies to all requests sent so far. */
+    /* From now on, ignore replies to requests sent at or before this tick. They
+     * may acknowledge the lost entries. */
     r->peer[slot].valid_from = r->now + 1;
     return true;
 }
@@ -101,8 +103,9 @@ bool raft_record_append_reply(struct raft *r, size_t slot,
 bool raft_progress_confirmed_since(const struct raft *r, size_t slot,
                                    raft_index prev_log_index)
 {
-    /* Requests carry timestamps only if options.lease is on. Without them, we
-     * cannot tell that the rejection is older than the acknowledgement. */
+    /* A follower that rejects an entry it has acknowledged may have lost that
+     * entry. The caller has ruled that out, but only if options.lease is on
+     * (see raft_progress_lost()). */
     return r->settings.options.lease && prev_log_index <= r->match_index[slot];
 }
 
@@ -137,7 +140,8 @@ static bool window_has_room(const struct raft *r, size_t slot)
     const raft_index match = r->match_index[slot];
     const raft_index sent = r->next_index[slot] - 1;
 
-    /* There is always room if no entries are in flight (sent <= match). */
+    /* If no entries are in flight (sent <= match), the leader may always
+     * send. */
     return sent <= match || (sent - match < o->max_in_flight_entries &&
                              (o->max_in_flight_bytes == 0 ||
                               raft_log_bytes_between(&r->log, match, sent) <
@@ -189,9 +193,12 @@ bool raft_can_accept_proposal(const struct raft *r,
     uint64_t bytes =
         raft_log_bytes_between(&r->log, done, raft_log_last_index(&r->log));
 
-    /* Always accept commands if the backlog is empty, or an oversized batch
-     * could never succeed. Also accept them if the log has no entry from this
-     * term. The backlog cannot be committed without one (section 5.4.2). */
+    /* Two cases are exempt from the size limit:
+     *
+     * - No bytes are pending. A batch larger than the limit would otherwise
+     *   never be accepted.
+     * - The log has no entry from this term. We need one in order to commit the
+     *   older entries (section 5.4.2). */
     if (limit == 0 || bytes == 0 ||
         raft_log_last_term(&r->log) != r->current_term) {
         return true;

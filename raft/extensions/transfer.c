@@ -69,9 +69,9 @@ void raft_continue_transfer(struct raft *r, struct raft_effects *out)
         r->match_index[slot] != raft_log_last_index(&r->log)) {
         return;
     }
-    /* Our successor may now be elected at any moment, because TimeoutNow can
-     * arrive after any delay. So for the rest of this term, we must confirm our
-     * leadership before each read. */
+    /* TimeoutNow tells our successor to start an election, and may arrive after
+     * any delay. For the rest of this term, we must therefore check that we are
+     * still leader before each read. */
     r->timeout_now_sent = true;
     (void)raft_new_message(r, RAFT_TIMEOUT_NOW, r->transfer_to, out);
 }

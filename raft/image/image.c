@@ -17,9 +17,9 @@
  * array of `size` bytes. */
 static void text(struct image *im, char *to, size_t size)
 {
-    /* The model checker can treat servers as interchangeable, by swapping their
-     * ids. Write "" in that case, since an address or name would still identify
-     * the server. */
+    /* The model checker may swap server ids, to treat servers as
+     * interchangeable. A real address or name would still tell the servers
+     * apart, so we then write an empty string instead. */
     const bool is_included =
         im->normalization == NULL || im->normalization->renamed == NULL;
     const size_t length =
@@ -236,8 +236,9 @@ static void role_and_time(struct image *im, struct raft *r)
     u32(im, &r->heartbeat_ticks_left);
     u32_if(im, &r->ticks_since_leader, s->options.stickiness);
     u32(im, &r->hold_ticks_left);
-    /* The random number generator only picks election timeouts, so its state
-     * matters only if the timeout can vary. */
+    /* Random numbers only pick election timeouts. With a fixed timeout, the
+     * model checker can therefore ignore random_state when it compares
+     * states. */
     u64_if(im, &r->random_state,
            s->election_ticks_min != s->election_ticks_max);
     flag(im, &r->started);

@@ -34,12 +34,13 @@ struct raft *raft_image_decode(const uint8_t *bytes, size_t byte_count);
  * Returns the number of bytes. If `bytes` is NULL, only counts them. */
 size_t raft_image_normalize(
     const struct raft *r,
-    /* NULL, or a table of server ids to write in place of the real ones. With a
-     * table, addresses and names are omitted.
+    /* NULL, or a table that renames servers: id i is written as renamed[i], and
+     * addresses and names are omitted. States that differ only in which server
+     * is which can then compare equal.
      *
      * Pass NULL if the membership can change, because ids inside log entries
-     * are not replaced. New ids may also change which successor a leadership
-     * transfer picks. */
+     * are not renamed. Renaming can also change whom a leadership transfer
+     * picks. */
     const raft_server_id renamed[], size_t renamed_count, uint8_t *bytes);
 
 #endif

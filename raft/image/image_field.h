@@ -22,8 +22,9 @@ struct image_normalization {
      * NULL, the real ids are written. */
     const raft_server_id *renamed;
     size_t renamed_count;
-    /* The sequence number of the last completed disk write. Later writes are
-     * serialized relative to this one, as 1, 2, and so on. */
+    /* The sequence number of the last completed disk write. If it is 40,
+     * pending writes 41 and 42 are encoded as 1 and 2. This hides how many
+     * writes came before. */
     raft_write_seq persisted;
 };
 
@@ -99,11 +100,11 @@ static inline void flag(struct image *im, bool *value)
     *value = bounded(im, *value ? 1 : 0, 1) == 1;
 }
 
-/* ---- Helpers that serialize equivalent states to the same bytes ---------- */
+/* ---- Helpers that hide irrelevant details from the model checker --------- */
 
-/* Serializes or deserializes *value. When serializing for the model checker,
- * writes `normalized` instead, so that equivalent states give the same
- * bytes. */
+/* Serializes or deserializes *value. For the model checker, writes `normalized`
+ * instead: the same value with irrelevant detail removed, such as 0 for an
+ * unused timer. */
 static inline void u64_normalized(struct image *im, uint64_t *value,
                                   uint64_t normalized)
 {
@@ -130,9 +131,9 @@ static inline void write_seq(struct image *im, raft_write_seq *seq)
     const raft_write_seq done =
         im->normalization == NULL ? 0 : im->normalization->persisted;
 
-    /* The model checker compares states, and the number of past writes is
-     * irrelevant to it. So it sees completed writes as 0, and pending ones as
-     * 1, 2, and so on. */
+    /* For the model checker, renumber the disk writes to hide how many came
+     * before. If write 40 is the last completed one, numbers up to 40 become 0,
+     * and 41 becomes 1. */
     u64_normalized(im, seq, *seq > done ? *seq - done : 0);
 }
 
@@ -152,8 +153,9 @@ static inline void u32_if(struct image *im, uint32_t *value, bool matters)
     u32(im, im->normalization == NULL || matters ? value : &zero);
 }
 
-/* Fills `order` with the indexes of config->members[], in the order in which to
- * serialize the members. */
+/* Fills `order` with the indexes of config->members[]. For the model checker,
+ * they are sorted by server id, so that equal sets of members serialize alike.
+ * Otherwise they are simply 0, 1, 2, and so on. */
 void raft_image_order(const struct image *im, const struct raft_config *config,
                       size_t order[RAFT_MAX_SLOTS]);
 

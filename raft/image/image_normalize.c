@@ -10,8 +10,9 @@
 #include "raft/image/image_field.h"
 #include "raft/internal.h"
 
-/* Fills `order` with the indexes of config->members[], in the order in which to
- * serialize the members. Normally that is 0, 1, 2, and so on. */
+/* Fills `order` with the indexes of config->members[]. For the model checker,
+ * they are sorted by server id. Otherwise they are simply 0, 1, 2, and so
+ * on. */
 void raft_image_order(const struct image *im, const struct raft_config *config,
                       size_t order[RAFT_MAX_SLOTS])
 {

@@ -28,8 +28,9 @@ struct raft_node {
     /* The ticks since the disk last completed a write, counted only while log
      * entries are waiting to be written. */
     uint64_t disk_ticks;
-    /* When a leader with a hung disk may next try to transfer its leadership.
-     * The time is in ticks since the disk last completed a write. */
+    /* A leader whose disk hangs tries to transfer its leadership. After each
+     * attempt, it waits until disk_ticks reaches this value before trying
+     * again. */
     uint64_t next_try_ticks;
     uint64_t time_out_ticks; /* the maximum election timeout, in ticks */
     struct raft_held held;   /* messages waiting for a disk write */
@@ -37,9 +38,9 @@ struct raft_node {
     /* The index of the last committed entry that raft_step() has told us to
      * apply. The entries from apply_next to apply_last are still waiting. */
     raft_index apply_last;
-    /* The state machine records here which Raft rules (rules.h) it has
-     * followed, such as skipping a duplicate command. The records serve only
-     * metrics and traces. */
+    /* Events that the state machine reports while applying entries, such as
+     * skipping a duplicate command. They are used only for metrics and
+     * traces. */
     struct raft_effects applied;
     struct raft_rule_count rule_counts[RAFT_RULE_COUNT];
 };

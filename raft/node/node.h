@@ -71,8 +71,8 @@ struct raft_node *raft_node_create(const struct raft_settings *settings,
 /* Frees the node, including its Raft state and log. Accepts NULL. */
 void raft_node_destroy(struct raft_node *node);
 
-/* The functions that give the node an input all call raft_step(), and return
- * its result. They also queue the requested disk writes and messages.
+/* Each input function below passes its input to raft_step(), and returns the
+ * result. It also queues the disk writes and messages that the step requests.
  *
  * If a write cannot be queued, the result is RAFT_EDISK. After that error, you
  * must destroy the node. */
@@ -170,9 +170,8 @@ struct raft_rule_count {
     uint64_t taken;
     uint64_t declined;
 };
-/* Returns the counters for one of the Raft rules in rules.h, such as a step of
- * Figure 2. The node owns the counters, and updates them each time the rule
- * runs. */
+/* Returns how often this server has used `rule`, such as a step of Figure 2.
+ * The result points into the node, which keeps it up to date. */
 const struct raft_rule_count *raft_node_rule_count(const struct raft_node *node,
                                                    enum raft_rule rule);
 

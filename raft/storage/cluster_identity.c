@@ -44,9 +44,9 @@ int storage_join_cluster(struct storage *s, uint64_t cluster_id,
     if (storage_check(s, error) != 0) {
         return -1;
     }
-    /* The state is IDENTITY_BOOTSTRAPPING only while we restore a backup. Keep
-     * the cluster id changeable (provisional) in that case, so that servers
-     * restored from the same backup can still form one cluster. */
+    /* IDENTITY_BOOTSTRAPPING here means that we are restoring a backup. Each
+     * server restored from it starts as a cluster of its own. A provisional id
+     * can still be changed, which lets those servers merge later. */
     const enum identity_state state = s->state == IDENTITY_BOOTSTRAPPING
                                           ? IDENTITY_PROVISIONAL
                                           : IDENTITY_FINAL;
@@ -147,11 +147,12 @@ int storage_bootstrap_from_snapshot(struct storage *s,
                : storage_failed(s, error);
 }
 
-/* ---- Functions that keep or abandon a newly created cluster -------------- */
+/* ---- Functions that finalize or replace a cluster id --------------------- */
 
-/* A server that creates a cluster alone may still leave it for another, until a
- * client writes to it. Until then, its cluster id is called provisional. See
- * "Provisional clusters" in docs/storage.md. */
+/* Servers that are meant to run together may each have created a one-server
+ * cluster. So that they can merge, a new cluster id is provisional (changeable)
+ * until the first client write. See "Provisional clusters" in
+ * docs/storage.md. */
 
 /* Opens a spare file descriptor for storage_finalize_cluster_id(), which must
  * later rewrite the "identity" file. Without the spare, network connections
@@ -206,9 +207,9 @@ int storage_switch_cluster(struct storage *s, uint64_t cluster_id,
     if (storage_check(s, error) != 0) {
         return -1;
     }
-    /* Store the new cluster id now, and let the next startup delete the log. If
-     * we deleted first, a crash could leave us in the old cluster with data
-     * missing. */
+    /* The log belongs to the cluster that we are leaving, and the next startup
+     * will delete it. Store the new cluster id first. Otherwise a crash could
+     * leave us in the old cluster without our log. */
     if (identity_write(s, &s->disk, cluster_id, IDENTITY_SWITCHING, error) !=
         0) {
         return storage_failed(s, error);
@@ -249,9 +250,9 @@ int identity_check_not_forcing(const struct storage *s,
 int storage_force_new_cluster(struct storage *s, uint64_t cluster_id,
                               struct storage_error *error)
 {
-    /* True if cluster_id is the old cluster's own id, which must not be reused.
-     * In the state IDENTITY_FORCING, the stored id is already a new one, so a
-     * match is fine. */
+    /* The new cluster must not reuse the id of the cluster that it replaces.
+     * But if we are retrying an interrupted call (IDENTITY_FORCING), the stored
+     * id is already the new one, and may be passed again. */
     const bool is_own =
         cluster_id == s->identity.cluster_id && s->state != IDENTITY_FORCING;
 
@@ -267,9 +268,9 @@ int storage_force_new_cluster(struct storage *s, uint64_t cluster_id,
                        "cannot force a new cluster",
                        s->writer_runs ? EBUSY : EINVAL);
     }
-    /* Change the cluster id before this server can elect itself. The lost
-     * servers may return and elect a leader too, and one cluster must not have
-     * two. */
+    /* Change the cluster id before this server elects itself. The old cluster's
+     * other servers may come back and elect their own leader. With the same id,
+     * one cluster would then have two leaders. */
     if (identity_write(s, &s->disk, cluster_id, IDENTITY_FORCING, error) != 0) {
         return storage_failed(s, error);
     }
@@ -291,8 +292,8 @@ int storage_new_cluster_ready(struct storage *s, struct storage_error *error)
             "loaded and is not being written",
             EINVAL);
     }
-    /* Record how much of the log is fsynced, so that startup can detect damage
-     * to that part. Then mark the new cluster as ready. */
+    /* Record where the log ends, so that startup will notice if part of it goes
+     * missing. Then mark the recovery as finished. */
     if (term_record_wal_end(s, error) != 0 ||
         identity_write(s, &s->disk, s->identity.cluster_id, IDENTITY_FINAL,
                        error) != 0) {

@@ -277,8 +277,9 @@ int disk_create(struct disk *d, const char *temporary_name,
         if (!is_out_of_descriptors(error->errno_value)) {
             return -1;
         }
-        /* We keep one spare descriptor open for this case. Close it to make
-         * room, or wait if it is already gone. */
+        /* The process is out of file descriptors. Close our spare one to make
+         * room. If we have no spare, wait for another thread to close a
+         * descriptor. */
         if (d->spare < 0) {
             wait_a_moment();
         }

@@ -16,9 +16,9 @@ enum {
     /* The number of 32-bit words in each write to the "reserve" file, which
      * sets aside disk space for emergencies. */
     BLOCK_COUNT = 2048,
-    /* The size of the "reserve" file. It must not be exactly 4 MiB, because a
-     * file that already has the right size is reused. Older releases wrote 4
-     * MiB of zeros, which reserve nothing on a compressing file system. */
+    /* The size of the "reserve" file. Older releases wrote exactly 4 MiB of
+     * zeros, which take no space on a compressing file system. This size must
+     * differ, so that we notice such a file and rewrite it. */
     RESERVE_BYTES = (4 << 20) + BLOCK_COUNT * 4,
     /* The "reserve" file sets aside RESERVE_BYTES of disk space for
      * emergencies. The file is created only when at least MIN_FREE_RESERVES *
@@ -83,8 +83,8 @@ bool disk_full_wait(void *waiter, int errno_value)
     (void)pthread_mutex_lock(&s->mutex);
     s->stats.is_over_quota = atomic_load(&s->hit_quota);
     s->stats.free_space = 0;
-    /* Wait for space only while the writer thread is running. Otherwise startup
-     * or shutdown could hang. */
+    /* During startup and shutdown, writer_stops is true. Retry then only if we
+     * freed some space, because waiting for space could hang forever. */
     const bool should_retry = freed_space || !s->writer_stops;
 
     (void)pthread_mutex_unlock(&s->mutex);
@@ -138,9 +138,9 @@ static bool make_reserve(struct storage *s)
     if (s->has_reserve || time(NULL) / PAUSE_S == s->reserve_at) {
         return s->has_reserve;
     }
-    /* Turn off the full-disk callback while we create the "reserve" file. On a
-     * quota error, the callback would mark the disk as full until the next
-     * snapshot. */
+    /* These writes only set space aside, so a failure must not call
+     * wait_for_space. After a quota error, that callback would mark the disk as
+     * full until the next snapshot, even if the quota is raised sooner. */
     d.wait_for_space = NULL;
     if (disk_open(&d, reserve_name, O_RDWR | O_CREAT, &file, &error) == 0) {
         s->has_reserve = fill_reserve(&d, &file, &error) == 0;
@@ -160,9 +160,10 @@ void storage_measure_space(struct storage *s)
     const struct disk *d = &s->disk;
     const int64_t free_space = d->ops->free_space(d->ops->self, d->directory);
     const bool has_hit_quota = atomic_load(&s->hit_quota);
-    /* The file system's free space does not reflect quotas. So after a quota
-     * error, treat the disk as full until a snapshot and the "reserve" file fit
-     * again. */
+    /* The reported free space ignores disk quotas, so only a failed write
+     * reveals one. We are over quota if a write has hit it since the last
+     * snapshot. We also are if make_reserve() cannot write its file despite
+     * plenty of free space. */
     const bool is_over =
         has_hit_quota ||
         (free_space >= (int64_t)MIN_FREE_RESERVES * RESERVE_BYTES &&

@@ -127,9 +127,9 @@ int term_record_wal_end(struct storage *s, struct storage_error *error)
         s->durable_end == s->segment.synced) {
         return 0;
     }
-    /* The "term" file also records how much of the log is fsynced, so rewrite
-     * it. A full disk is not an error here: the old file still has the right
-     * term and vote. */
+    /* More of the log has been fsynced than the "term" file says, so update
+     * that file. If the disk is full, the old file will do: it only understates
+     * what is fsynced. */
     return term_write(s, s->current_term, s->voted_for, error) == 0 ||
                    storage_is_full(error)
                ? 0
@@ -241,9 +241,9 @@ static int identity_read(struct storage *s, const uint8_t block[BLOCK_BYTES],
     return 0;
 }
 
-/* Reads the cluster id and server id from a corrupt "identity" file, and makes
- * up any that is missing. A wrong id is harmless, because this directory is
- * about to become a new cluster. */
+/* Salvages the cluster id and server id from a corrupt "identity" file, and
+ * makes up any missing id. This runs only in disaster recovery. A wrong id is
+ * harmless there, because the server goes on to start a new cluster. */
 static int identity_guess(struct storage *s, const uint8_t block[BLOCK_BYTES],
                           struct storage_error *error)
 {

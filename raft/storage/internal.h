@@ -54,19 +54,22 @@ struct wal_queue {
     raft_write_seq last_seq;
 };
 
-/* The state stored in the "identity" file. It tells startup whether a crash
- * interrupted the server while it was creating a cluster or moving to another.
- * The values are part of the file format and must not change. Values above 1
- * need version 2 of that format. */
+/* How far this server has got in creating or changing its cluster. Startup
+ * reads this state from the "identity" file, to finish or undo interrupted
+ * work.
+ *
+ * The numbers are stored on disk, so never change them. A file with a state
+ * above 1 must use format version 2. */
 enum identity_state {
-    /* The usual state: the server's cluster id is permanent, or it has none
-     * yet. */
+    /* The usual state: no change of cluster is in progress. A server that has
+     * not joined a cluster yet is also in this state. */
     IDENTITY_FINAL = 0,
     /* The server is creating a new cluster. If startup finds this state, the
      * attempt was interrupted, and its partial data is deleted. */
     IDENTITY_BOOTSTRAPPING = 1,
-    /* The server has created a cluster that no client has written to yet. It
-     * may still abandon that cluster and join another. */
+    /* The server has created a one-server cluster, and no client has written to
+     * it yet. The server can therefore still join another cluster without
+     * losing data (see "Provisional clusters" in docs/storage.md). */
     IDENTITY_PROVISIONAL = 2,
     /* The server is moving to another cluster. Its log, snapshots, term and
      * vote belong to the old cluster, so the next startup deletes them. */
@@ -127,9 +130,9 @@ struct storage {
     /* True if the file that sets aside disk space for emergencies exists
      * (disk_full.c). */
     bool has_reserve;
-    /* Limits how often we retry creating the "reserve" file on a full disk
-     * (disk_full.c). Time is divided into periods of PAUSE_S seconds. This is
-     * the period in which the last attempt failed, or 0. */
+    /* The value of time() / PAUSE_S when the disk last had no room for our
+     * emergency space (disk_full.c), or 0. We try again only once that value
+     * has changed. */
     time_t reserve_at;
     time_t space_checked_s; /* when free disk space was last measured */
     struct loaded_wal loaded;
@@ -159,8 +162,9 @@ struct storage {
     /* The term of the log's last entry, counting entries that still wait to be
      * written; 0 if unknown. */
     raft_term queue_last_term;
-    /* A request to truncate the log at or below this index is rejected. Set to
-     * the log's first index minus 1 whenever the log is loaded or reset. */
+    /* The index just before the log's first entry, as of the last load or
+     * reset; compaction does not update it. Truncating at or below this index
+     * is an error, because the log has no such entry. */
     raft_index queue_base;
     /* Compaction may delete the entries up to this index. */
     raft_index compact_through;
@@ -233,9 +237,8 @@ int term_record_wal_end(struct storage *s, struct storage_error *error);
 
 /* ---- cluster_identity.c ------------------------------------------------- */
 
-/* Reserves a file descriptor for storage_finalize_cluster_id(), so that it can
- * open a file even if the process runs out. Does nothing if the cluster id is
- * already permanent. */
+/* Sets a file descriptor aside, so that storage_finalize_cluster_id() cannot
+ * fail for lack of one. Does nothing if the cluster id is already final. */
 int identity_prepare_finalize(struct storage *s, struct storage_error *error);
 /* Fails if an earlier process started to turn this directory into a new cluster
  * (storage_force_new_cluster()) and did not finish. */
@@ -282,8 +285,8 @@ void wal_writer_stop(struct storage *s);
  * briefly, and returns true if the write should be retried. `waiter` points to
  * the struct storage. */
 bool disk_full_wait(void *waiter, int errno_value);
-/* The full-disk callback for writes that should fail rather than wait for
- * space. Records any quota error, and returns false, meaning "do not retry".
+/* Like disk_full_wait(), but never waits: returns false, meaning "do not retry
+ * the write". Sets hit_quota if errno_value is EDQUOT (disk quota exceeded).
  * `waiter` points to the struct storage. */
 bool disk_full_give_up(void *waiter, int errno_value);
 /* Measures the free disk space and updates the statistics. If there is enough

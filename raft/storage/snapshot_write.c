@@ -216,9 +216,9 @@ static int write_header(struct snapshot_file_writer *w,
                       BLOCK_BYTES + (size_t)w->config_bytes, 0, error);
 }
 
-/* Checks that a snapshot rewritten to replace a corrupt file has the original
- * checksum. The bytes must be identical, because a follower may get part of the
- * snapshot from each file. */
+/* If this snapshot replaces a corrupt file, checks that it has the original's
+ * checksum. A follower may already have received part of the original, so the
+ * bytes must be identical. */
 static int check_rewritten(const struct snapshot_file_writer *w,
                            struct storage_error *error)
 {

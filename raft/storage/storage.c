@@ -32,9 +32,9 @@ static int check_mode(struct storage *s, struct storage_error *error)
     if (mode < 0) {
         return fail_io(error, d, "", "read permissions", errno);
     }
-    /* If only the group has extra write access, try to remove that access
-     * instead of failing. Kubernetes makes a volume group-writable at each
-     * mount. */
+    /* Kubernetes makes a volume group-writable at each mount. So if the
+     * directory is group-writable but not world-writable, try to fix its
+     * permissions before rejecting it. */
     s->was_open_to_group = (mode & 0022) == 0020 &&
                            (d->ops->make_private == NULL ||
                             d->ops->make_private(d->ops->self, d->directory));
@@ -245,9 +245,9 @@ static int load(struct storage *s, struct raft_start *start,
     if (found < 0 && rescue_skip(s, error) != 0) {
         return -1;
     }
-    /* Load the snapshot's metadata and the log, and record on disk where the
-     * log ends. If a loaded entry is damaged later, startup will then report
-     * the damage instead of discarding the entry. */
+    /* Load the snapshot's metadata and the log. Then record on disk where the
+     * log ends. Otherwise a later startup could mistake a damaged last entry
+     * for an unfinished write, and discard it. */
     if (snapshots_find(s, error) != 0 || wal_load(s, error) != 0 ||
         term_record_wal_end(s, error) != 0) {
         return -1;

@@ -79,8 +79,10 @@ struct storage_settings {
 };
 
 /* Opens and locks a server's data directory, creating it with mode 0700 if
- * necessary. On first use, stores a random server id there. Fails if other
- * users can write to the directory (but see storage_was_open_to_group()). */
+ * necessary. On first use, stores a random server id there.
+ *
+ * Fails if the directory is world-writable. If it is group-writable, removes
+ * the group's access, and fails if it cannot. */
 struct storage *storage_open(
     const char *directory,      /* copied */
     const struct file_ops *ops, /* must stay valid until storage_close() */
@@ -156,12 +158,11 @@ const struct storage_error *storage_corrupt_snapshot(const struct storage *s);
 int storage_join_cluster(struct storage *s, uint64_t cluster_id,
                          struct storage_error *error);
 
-/* Durably creates a cluster in a directory that has none. The log starts with
- * the entry `first`, in term 1. Call this before storage_load(). If a crash
- * interrupts the call, the next startup undoes it.
+/* Durably creates a new cluster, whose log starts with the entry `first`, in
+ * term 1. Call this before storage_load(), on a server that belongs to no
+ * cluster yet. If a crash interrupts the call, the next startup undoes it.
  *
- * If is_provisional is true, the server may still leave for another cluster
- * (see storage_switch_cluster()). */
+ * Set is_provisional to allow a later storage_switch_cluster(). */
 int storage_bootstrap_cluster(struct storage *s, uint64_t cluster_id,
                               const struct raft_entry *first,
                               bool is_provisional, struct storage_error *error);
@@ -171,11 +172,10 @@ int storage_bootstrap_cluster(struct storage *s, uint64_t cluster_id,
  *
  *   1. Call storage_load().
  *   2. Write a snapshot with this server as the only member (snapshot_files.h).
- *   3. Call storage_join_cluster() with the new cluster id.
+ *   3. Store the new cluster id, by calling storage_join_cluster().
  *
- * After a crash before step 3, the next startup undoes these steps. After step
- * 3, the server may still leave for another cluster (see
- * storage_switch_cluster()). */
+ * After a crash before step 3, the next startup undoes these steps. The new id
+ * is not permanent until you call storage_finalize_cluster_id(). */
 int storage_bootstrap_from_snapshot(struct storage *s,
                                     struct storage_error *error);
 
@@ -188,13 +188,16 @@ int storage_bootstrap_from_snapshot(struct storage *s,
  * call fails, the server must stop. */
 int storage_finalize_cluster_id(struct storage *s, struct storage_error *error);
 
-/* Durably moves this server from the cluster that it has just created to the
- * cluster `cluster_id`. The server loses its log, snapshots, term and vote.
- * After a success, call only storage_close().
+/* Durably moves this server to the cluster `cluster_id`, discarding its log,
+ * snapshots, term and vote. After a success, call only storage_close(). See
+ * "Provisional clusters" in docs/storage.md.
  *
- * Fails with EEXIST if the current cluster id is already permanent, and with
- * EINVAL if cluster_id is 0 or unchanged. Those two errors change nothing.
- * After any other, the server must stop. */
+ * Two errors change nothing:
+ *
+ *   EEXIST  The current cluster id is permanent, so the server cannot leave.
+ *   EINVAL  cluster_id is 0 or the current id.
+ *
+ * After any other error, the server must stop. */
 int storage_switch_cluster(struct storage *s, uint64_t cluster_id,
                            struct storage_error *error);
 
@@ -203,12 +206,12 @@ int storage_switch_cluster(struct storage *s, uint64_t cluster_id,
  *   1. Call storage_force_new_cluster().
  *   2. Call storage_load(), unless the storage is already loaded.
  *   3. Write a snapshot with this server as the only member (snapshot_files.h).
- *   4. Reset the log to start after that snapshot, using storage_interface()
- *      and storage_write_queued().
+ *   4. Make the log start after that snapshot: queue a log reset through
+ *      storage_interface(), then call storage_write_queued().
  *   5. Call storage_new_cluster_ready().
  *
- * After a crash, start again at step 1. Until you do, storage_load() fails with
- * STORAGE_EIO and an errno_value of 0. */
+ * After a crash, start again at step 1. If you skip that step, storage_load()
+ * fails with STORAGE_EIO and an errno_value of 0. */
 
 /* Starts turning this directory into a new cluster, by durably storing a new
  * cluster id. The writer thread must not be running.

@@ -177,16 +177,16 @@ bool wal_compact_one(struct storage *s);
  * startup. */
 int wal_remove_other_segments(struct storage *s, uint32_t first, uint32_t last,
                               struct storage_error *error);
-/* Sets *number to the oldest log file (segment) that must be loaded, or to 0 if
- * there is no log.
+/* Sets *number to the oldest log file that must be loaded, or to 0 if there is
+ * no log.
  *
- * Fails if a segment header is corrupt or entries are missing. In that case,
- * *number is set to the value to pass to wal_skip_corrupt(). */
+ * Fails if a file's header is corrupt or entries are missing. *number is then
+ * the file where the problem showed, or 0 if skipping files cannot help. */
 int wal_find_first_segment(struct storage *s, uint32_t *number,
                            struct storage_error *error);
-/* Handles a failure to load log file (segment) `number`. Normally just returns
- * -1. If the is_rescue setting allows it, drops the corrupt part of the log and
- * returns 0. The caller should then load the log again. */
+/* Call this when the log file with this `number` cannot be loaded. Normally it
+ * just returns -1. In disaster recovery (s->is_rescue), it may drop the corrupt
+ * part of the log and return 0. The caller should then load the log again. */
 int wal_skip_corrupt(struct storage *s, uint32_t number,
                      const struct storage_error *error);
 

@@ -128,9 +128,8 @@ int wal_remove_other_segments(struct storage *s, uint32_t first, uint32_t last,
             disk_unlink(d, name, error) != 0) {
             return -1;
         }
-        /* Look only at lower numbers from now on. In a dry run
-         * (dry_run_files.c), deleted files stay in place, so we could otherwise
-         * loop forever. */
+        /* Each pass finds the highest-numbered log file below search.below.
+         * Lower that bound, so that the next pass finds the next older file. */
         search.below = search.found;
     }
 }
@@ -269,9 +268,9 @@ int wal_skip_corrupt(struct storage *s, uint32_t number,
     if (number == 0 || rescue_skip(s, error) != 0) {
         return -1;
     }
-    /* Loading failed at log file `number`. Try to start the log at that file or
-     * the next, dropping all older files. Nothing is lost if the snapshot
-     * covers the dropped entries. */
+    /* If the snapshot covers the damaged part of the log, we can start after it
+     * and lose nothing. The damage is in file `number` or in a gap just before
+     * it. So try starting at that file, then at the next. */
     for (uint32_t at = number; at <= number + 1; at++) {
         if (at > s->first_segment && can_begin_at(s, at)) {
             s->first_segment = at;
@@ -281,12 +280,13 @@ int wal_skip_corrupt(struct storage *s, uint32_t number,
     if (d->ops->list(d->ops->self, d->directory, note_number, &search) != 0) {
         return -1;
     }
-    /* The start of the log cannot be dropped, so keep only the files before
-     * `number`. */
+    /* We cannot start after the damage, so end the log before it. Drop the log
+     * file that failed to load, and all newer ones. */
     s->first_segment = 0;
     s->last_segment = search.found;
-    /* We have dropped the newest log files on purpose. Forget that they were
-     * ever fsynced, or loading would report them as lost. */
+    /* Loading expects the log to reach file durable_segment, and reports
+     * corruption otherwise. Turn that check off, since we have just dropped the
+     * newest files on purpose. */
     s->durable_segment = 0;
     return 0;
 }

@@ -193,9 +193,10 @@ static void replay_record(struct loaded_wal *loaded,
     loaded->record_count++;
     if (record->type == RECORD_TRUNCATE &&
         record->index < loaded->first_index) {
-        /* This log record deletes entries from before the first one that we
-         * loaded. For example, we loaded from index 100, and it deletes from 90
-         * on. The log is then empty, and continues at 90. */
+        /* Suppose that compaction left only the log files from index 100 on,
+         * and this record deletes entries from 90 on. Then all entries loaded
+         * so far are gone, and the next one has index 90. The snapshot covers 1
+         * to 89. */
         loaded->first_index = record->index;
         loaded->count = 0;
     } else if (record->type == RECORD_TRUNCATE) {
@@ -247,8 +248,9 @@ static int replay(struct storage *s, struct segment_reader *reader,
     return 0;
 }
 
-/* Adds `before`, the log file that was just loaded, to the list of finished
- * files. `reader` is the next file to load. */
+/* Called as loading moves from one log file (`before`) to the next (`reader`).
+ * Adds the earlier file to s->closed, the list of files that are no longer
+ * appended to. */
 static int close_previous_segment(struct storage *s,
                                   const struct segment_reader *before,
                                   const struct segment_reader *reader,
@@ -257,7 +259,8 @@ static int close_previous_segment(struct storage *s,
     const raft_index first_index = reader->header.first_index;
 
     if (before->at == 0) {
-        /* `reader` is the first log file, so it says where the log begins. */
+        /* There is no earlier file, so the log begins at this file's first
+         * index. */
         s->loaded.first_index = first_index;
         return 0;
     }

@@ -25,8 +25,9 @@ enum {
     IS_RESET_AT = 40
 };
 
-/* A log file is extended with this many zeros at a time. Filling the whole file
- * at once would delay log writes. */
+/* Log files are filled with zeros in advance, which makes fsync faster. We
+ * write this many at a time, because filling a whole file at once would delay
+ * log writes. */
 #define ZERO_STEP_BYTES (256u << 10)
 
 static const char prefix[] = "log-";

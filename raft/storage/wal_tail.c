@@ -26,9 +26,9 @@ bool segment_reader_is_corrupt(const struct segment_reader *reader)
     return false;
 }
 
-/* Returns true if the log is known to have been fsynced beyond reader->at. The
- * "term" file and every log record each store how far the log had been
- * fsynced. */
+/* Returns true if the log is known to have been fsynced beyond the reader's
+ * position. The evidence is an fsync position saved in the "term" file or in a
+ * later log record. */
 static bool is_named_durable(const struct storage *s,
                              const struct segment_reader *reader)
 {
