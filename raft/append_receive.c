@@ -153,8 +153,9 @@ static enum raft_error take_entries(struct raft *r,
 /* Returns the match_index to report in a successful reply. For a request with
  * entries, that is the index of its last entry.
  *
- * For a heartbeat, it is prev_log_index, capped at the last index on our disk.
- * The reply then need not wait for a disk write. */
+ * For a heartbeat, it is prev_log_index or the last index on our disk,
+ * whichever is lower. Reporting an entry that is not on disk yet would delay
+ * the heartbeat's reply until that entry is written. */
 static raft_index proven_match(const struct raft *r,
                                const struct raft_append_entries *ae)
 {

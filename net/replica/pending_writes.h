@@ -41,17 +41,17 @@ bool pending_reserve(struct pending_writes *p, size_t more);
 /* Appends a write. Space must have been reserved with pending_reserve(). */
 void pending_add(struct pending_writes *p, const struct pending_write *write);
 
-/* Moves the oldest pending write to *write if its outcome is now known.
- * Otherwise returns false. Pass the index and term of the entry just applied.
+/* If the oldest pending write has now succeeded or failed, moves it to *write
+ * and returns true. Pass the index and term of the entry just applied.
  *
- * The outcome is known once the write's index has been applied. Applying an
- * entry from a later term also decides it, because terms in a log never
- * decrease. */
+ * A write can fail before its index is reached. For example, a term 2 write at
+ * index 7 fails once a term 3 entry is applied at index 6. */
 bool pending_pop_decided(struct pending_writes *p, raft_index index,
                          raft_term term, struct pending_write *write);
 
-/* Returns a write's outcome, given the index and term of the entry just
- * applied. The write must come from pending_pop_decided().
+/* Returns the outcome of a write that pending_pop_decided() returned. Pass the
+ * same index and term as to that function.
+ *
  * - REQUEST_DONE: the write was applied.
  * - REQUEST_SUPERSEDED: another leader overwrote it.
  * - REQUEST_UNKNOWN: we installed a snapshot, and cannot tell whether it

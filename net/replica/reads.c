@@ -8,8 +8,9 @@
 
 enum {
     IDLE_BROADCAST_NS = 1000000,
-    /* The leader delays reads so that many can share one round of heartbeats.
-     * If it expects fewer reads than this, it skips the delay. */
+    /* The leader briefly waits for reads to pile up, so that they can share one
+     * round of heartbeats. Waiting is not worthwhile for a batch smaller than
+     * this. */
     FEW_READS = 8
 };
 
@@ -88,8 +89,8 @@ static void start_level(struct server *server, struct request **waiting,
         struct request *requests = end_group(reads, group);
 
         if (error == RAFT_EBUSY) {
-            /* Raft cannot take more reads now. Return them to the waiting list,
-             * which is still empty, and retry later. */
+            /* Raft is busy. Put the requests back on the waiting list, to be
+             * retried later. */
             *waiting = requests;
             return;
         }
@@ -136,9 +137,9 @@ void reads_start(struct server *server, bool accepts_requests)
     while (accepts_requests && (count = add_batch(server, now_ns)) > 0) {
         batcher_start(&reads->batcher, count, now_ns);
         start_level(server, &reads->consistent, RAFT_READ_CONSISTENT);
-        /* If these reads finished at once, as in a single-server cluster,
-         * forget the batch. Otherwise the next reads would be delayed for
-         * nothing. */
+        /* The batcher holds back new reads while it thinks that a batch is in
+         * flight. Reset it if these reads have already finished, as happens in
+         * a single-server cluster. */
         if (reads->rounds == 0) {
             reads->batcher = (struct batcher){0};
         }
@@ -149,8 +150,9 @@ void reads_broadcast_commit(struct server *server)
 {
     struct reads *reads = &server->reads;
     const uint64_t now = net_clock_ns();
-    /* A follower that forwarded a request needs the commit index to answer its
-     * client. In that case, send the index without delay. */
+    /* True if a follower is waiting on a request that it forwarded to us. It
+     * cannot answer its client until it learns the new commit index, so we send
+     * that index at once. */
     const bool is_awaited = server->forwarded.serving_count > 0;
     struct raft_status status;
 
@@ -164,8 +166,9 @@ void reads_broadcast_commit(struct server *server)
     } else if (is_awaited || now - reads->idle_since_ns >= IDLE_BROADCAST_NS) {
         reads->idle_since_ns = 0;
         reads->broadcast_index = status.commit_index;
-        /* Tell the followers the new commit index now. We do that by submitting
-         * a dummy read, which makes Raft send heartbeats. */
+        /* Submit a dummy read. Raft sends heartbeats to confirm our leadership
+         * for the read, and those carry the new commit index to the
+         * followers. */
         server_check_step(server, raft_node_read(server->node, ++reads->last_id,
                                                  RAFT_READ_CONSISTENT));
     }

@@ -43,9 +43,9 @@ struct reads {
     struct batcher batcher;
     /* The commit index that reads_broadcast_commit() last announced. */
     raft_index broadcast_index;
-    /* The time at which the leader became idle, with all its entries committed.
-     * Shortly afterwards, it sends followers the commit index and resets this
-     * field to 0. */
+    /* When the leader finished committing all its entries; 0 if it is busy or
+     * has announced that commit. If no new write follows soon, heartbeats must
+     * carry the commit index to the followers. */
     uint64_t idle_since_ns;
 };
 

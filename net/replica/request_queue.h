@@ -109,10 +109,12 @@ enum request_change_kind {
     /* Replace the whole list of voters. Fails with REQUEST_CONFLICT while
      * another change is in progress. */
     REQUEST_MEMBERS_SET = 0,
-    /* Add voters, after earlier changes finish. A server that was wiped and has
-     * a new id replaces its old entry. */
+    /* Add voters. Waits its turn if another membership change is in progress.
+     * If the server at a member's address has a new id (its disk was wiped),
+     * adding it replaces that member. */
     REQUEST_MEMBERS_ADD,
-    /* Remove voters, after earlier changes finish. */
+    /* Remove voters. Waits its turn if another membership change is in
+     * progress. */
     REQUEST_MEMBERS_REMOVE
 };
 
@@ -128,15 +130,15 @@ struct request_member {
  * along with the command or the member list. */
 struct request_params {
     enum request_type type;
-    /* The time at which the server gives up on starting this request; 0 for no
-     * deadline. Followers forward only requests with a deadline, so that they
-     * never wait forever for the leader. */
+    /* The deadline for starting this request; 0 for none. A follower forwards a
+     * request to the leader only if it has a deadline, because the leader might
+     * never reply. */
     uint64_t until_ns;
-    /* A hash of this server's access rules and size limits, or 0 if the request
-     * was not checked against them. The leader accepts a forwarded request only
-     * if its own hash is the same.
+    /* A hash of the permissions and size limits that this request was checked
+     * against; 0 if none. The leader rejects a forwarded request if its own
+     * hash differs.
      *
-     * If this is nonzero, the caller must do its own retries (forwarding.h). */
+     * A nonzero value also turns off automatic retries (forwarding.h). */
     uint64_t policy;
     const uint8_t *command; /* the state machine command of a write */
     size_t command_bytes;
@@ -190,8 +192,9 @@ typedef void request_callback(void *self, const struct request_result *result);
 struct request *request_create(struct request_queue *request_queue,
                                const struct request_params *params,
                                request_callback *finish, void *self);
-/* Queues a request without blocking. Returns REQUEST_DONE if it was queued, or
- * else the reason for rejecting it. */
+/* Queues a request without blocking. Returns the reason if the request is
+ * rejected. REQUEST_DONE means only that it was queued; its result arrives
+ * later. */
 enum request_outcome request_submit(struct request *request);
 /* Takes a submitted request back, so that it never runs and finish() is never
  * called. Returns false if the event loop has already dequeued the request. */

@@ -72,8 +72,9 @@ void results_add(struct server *server, struct request *request,
                  enum request_outcome outcome,
                  const struct apply_result *applied)
 {
-    /* A write that a new leader overwrote had no effect, so it is safe to
-     * retry. Callers that do their own retries opt out by setting `policy`. */
+    /* Retry a write that a new leader overwrote; that is safe, because it had
+     * no effect. A nonzero `policy` means that the caller wants no automatic
+     * retries. */
     const bool repeats = outcome == REQUEST_SUPERSEDED &&
                          request_params_of(request)->policy == 0;
 
@@ -94,8 +95,8 @@ void results_add_forwarded(struct server *server, struct request *request,
                            const struct apply_result *applied)
 {
     if (request_params_of(request)->type == REQUEST_WRITE) {
-        /* The leader's metrics already count this write's real outcome, so do
-         * not count that outcome twice. */
+        /* In our metrics, every forwarded write counts as "not leader". The
+         * leader's metrics record whether it succeeded. */
         server->status.counts.writes[REQUEST_NOT_LEADER]++;
     }
     buffer_result(server, request, outcome, applied);

@@ -48,8 +48,9 @@ struct server;
 void results_add(struct server *server, struct request *request,
                  enum request_outcome outcome,
                  const struct apply_result *applied);
-/* Buffers the final result of a request that this server forwarded to the
- * leader. The request is never forwarded again. */
+/* Buffers the result of a request that was forwarded to the leader, until
+ * results_deliver() hands it to the client. Unlike results_add(), this never
+ * retries a failed request. */
 void results_add_forwarded(struct server *server, struct request *request,
                            enum request_outcome outcome,
                            const struct apply_result *applied);

@@ -289,8 +289,8 @@ void writes_complete_all(struct server *server, enum request_outcome outcome);
 bool writes_apply(void *self, raft_index index, const struct raft_entry *entry,
                   struct raft_effects *out);
 
-/* Answers the clients whose writes are decided, now that the log is applied up
- * to the entry with this index and term.
+/* Call this after applying the entry with this index and term. Answers each
+ * client whose write is now known to be applied or overwritten.
  *
  * `applied` is the state machine's result for that entry. It is NULL if we
  * installed a snapshot instead of applying the entry. */

@@ -12,8 +12,9 @@
 /* Limits on the number of outstanding requests. */
 enum {
     MAX_WAITING = 4096,
-    /* Used if an overloaded server makes writes wait instead of rejecting them.
-     * This fits every request that the followers can forward at once. */
+    /* The limit on outstanding requests if the server is set to make writes
+     * wait when it is overloaded. It leaves room for all the requests that
+     * followers can forward at once. */
     MAX_WAITING_WITH_BACKPRESSURE = RAFT_MAX_SLOTS * FORWARDED_MAX
 };
 
@@ -56,8 +57,8 @@ static int check_machine_name(struct server *server)
     struct storage_error error;
 
     if (storage_identity(server->storage)->cluster_id == 0) {
-        /* The directory is new, so store our name now. An existing directory
-         * gets the name only after its data has loaded successfully. */
+        /* The directory is new, so it cannot belong to another program. Label
+         * it with our state machine's name. */
         return record_machine_name(server);
     }
     if (!machine_name_fits_directory(options->machine_name, server->storage,

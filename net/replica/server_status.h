@@ -45,9 +45,9 @@ struct server_status {
     /* True if this server is alone in a cluster that holds no data, and so may
      * still abandon that cluster to join another. */
     bool may_switch_cluster;
-    /* For a cluster restored from a backup: "written" if it has accepted a
-     * write since, and otherwise "unwritten". May be NULL. See
-     * membership/clones.h for its use. */
+    /* "written" if this cluster has accepted a write since it was restored from
+     * a backup, and "unwritten" if not. NULL unless the server is looking for
+     * duplicates of its cluster (membership/clones.h). */
     const char *clone_rank;
     /* The leader's Raft address; "" if unknown. */
     char leader_raft[RAFT_MAX_ADDRESS_BYTES];
@@ -61,19 +61,23 @@ struct server_status {
     /* The time of the last status update, on the net_clock_ns() clock. An old
      * value means that the event loop is stuck; 0 means unknown. */
     uint64_t updated_ns;
-    /* No other leader can be elected before this time, so client threads may
-     * read the state machine until then. Uses the net_clock_ns() clock. Must be
-     * cleared before the leader hands over its leadership. */
+    /* The end of the leader's lease, by net_clock_ns(). Until then, no other
+     * leader can be elected, so client threads may read the state machine.
+     *
+     * A leadership transfer ends the lease early, so this field must be cleared
+     * first. */
     uint64_t lease_until_ns;
     /* True if this server is ready for clients. All of these must hold:
      * - It knows a leader.
      * - It has caught up with a leader since it started.
      * - Its disk works.
-     * - It is not in a second cluster that an operator created by mistake. */
+     * - It has not found its cluster to be a duplicate of another (see
+     *   join_must_yield()). */
     bool ready;
     char not_ready_reason[STATUS_REASON_BYTES]; /* why `ready` is false */
-    /* True if this server may lack data that clients expect. For example, it
-     * may not have caught up with the leader since it started. */
+    /* True if a local read could wrongly report a stored key as missing. For
+     * example, a server that has just started has not applied the committed log
+     * yet. */
     bool may_be_missing_data;
     /* The name that each member announced, in the order of config.members; ""
      * if unknown. */

@@ -105,9 +105,9 @@ static enum request_outcome propose_batch(struct server *server,
     }
     if (storage_identity(server->storage)->is_provisional &&
         is_leader(server)) {
-        /* This is the cluster's first write, so make the cluster permanent.
-         * Until now, this server was free to erase its log and join another
-         * cluster (membership/switch_cluster.c). */
+        /* A brand-new server may still erase its log to join another cluster
+         * (membership/switch_cluster.c). Forbid that before the first write, or
+         * the write could be lost. */
         server_finalize_cluster_id(server);
     }
     error = raft_node_propose(server->node, batch->entries, batch->count,
@@ -233,9 +233,9 @@ void writes_poll(struct server *server, bool accepts_requests)
         return;
     }
     if (server->forwarded.count > 0 && is_leader(server)) {
-        /* We became the leader while writes were waiting to be forwarded. Take
-         * those writes back now, so that they are proposed before newer
-         * ones. */
+        /* We became the leader while writes were waiting to be forwarded. On a
+         * leader, forward_poll() requeues them locally. Do that first, so that
+         * they are proposed before newer writes. */
         forward_poll(server);
     }
     struct request *first = server->deferred;

@@ -196,9 +196,9 @@ static const char *send_all(void *self, const uint8_t *bytes, size_t byte_count,
 
             link->retry_bytes = left < RECORD_BYTES ? (int)left : RECORD_BYTES;
             if (++link->record_count % REKEY_AFTER == 0) {
-                /* Renew only our own keys. If we asked the peer to renew too,
-                 * its reply could interrupt a write that it still has to
-                 * retry. */
+                /* Renew only our own keys, so that the peer need not reply. The
+                 * peer's socket may be full, and OpenSSL must finish a blocked
+                 * write before it sends anything else. */
                 SSL_key_update(link->ssl, SSL_KEY_UPDATE_NOT_REQUESTED);
             }
         }

@@ -16,8 +16,8 @@ enum {
      * election timeouts. The limit is high, because loading a snapshot can be
      * slow. */
     MAX_STALL_TIMEOUTS = 100,
-    /* While a new server does not respond at all, each tick counts as this many
-     * ticks without progress. */
+    /* The leader gives up this many times sooner on a new server that does not
+     * respond at all than on one that responds but makes no progress. */
     SILENT_TICK_WEIGHT = 10
 };
 
@@ -87,8 +87,9 @@ enum raft_catch_up raft_catch_up(struct raft *r, struct raft_effects *out)
         }
         if (r->match_index[slot] >= r->change.round_end &&
             !is_silent(r, slot)) {
-            /* This new server has caught up for this round. Do not let it time
-             * out while slower servers catch up. */
+            /* This new server has all the entries that it needs for now. Reset
+             * its timer, so that we do not give up on it while slower servers
+             * catch up. */
             peer->ticks_stalled = 0;
             continue;
         }

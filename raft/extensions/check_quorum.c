@@ -31,8 +31,8 @@ void raft_lease_tick(struct raft *r, uint32_t ticks)
 static bool hears_leader(const struct raft *r)
 {
     if (r->role == RAFT_LEADER) {
-        /* With CheckQuorum, a leader steps down soon after losing its majority,
-         * so it may assume that it is current. Without CheckQuorum, it might
+        /* Are we still the leader? With CheckQuorum, assume so, because we
+         * would step down soon after losing our majority. Without it, we might
          * have been replaced long ago. */
         return r->settings.options.check_quorum;
     }
@@ -49,8 +49,9 @@ bool raft_disrupts_live_leader(const struct raft *r,
 {
     if (m->type != RAFT_REQUEST_VOTE || m->request_vote.by_transfer ||
         !r->settings.options.stickiness) {
-        /* Ignoring vote requests (stickiness) is optional. It never applies to
-         * a candidate that the leader chose as its successor. */
+        /* Do not ignore this message. Only a RequestVote can be ignored, and
+         * only with the stickiness option. by_transfer means that the leader
+         * itself asked for this election. */
         return false;
     }
     return rule_if(out, MB_8, hears_leader(r));
@@ -73,8 +74,8 @@ uint32_t raft_promised_ticks(const struct raft *r)
 void raft_hold_vote_after_restart(struct raft *r, struct raft_effects *out)
 {
     if (!r->settings.options.lease || r->current_term == 0) {
-        /* We may vote at once: either leases are off, or we have never had a
-         * leader. */
+        /* We cannot have promised a leader to withhold our vote. Such promises
+         * need the lease option, and term 0 has no leader. */
         return;
     }
     rule(out, LS_2);
@@ -129,12 +130,13 @@ void raft_check_quorum(struct raft *r, struct raft_effects *out)
  * that the leader sent at sent_tick. */
 static raft_tick end_of_promise(raft_tick sent_tick, uint32_t promised_ticks)
 {
-    /* Rely on only 80% of the time, because the follower's clock may run faster
-     * than ours. This is safe if the rates differ by less than 10%. */
+    /* The follower's clock may run faster than ours, so count on only 80% of
+     * promised_ticks. That leaves a safe margin as long as the clock rates
+     * differ by less than 10%. */
     const raft_tick counted_on = (raft_tick)promised_ticks * 8 / 10;
 
-    /* Subtract one tick, because our tick count can lag real time by that
-     * much. */
+    /* Our clock advances in whole ticks, so we may notice a deadline up to one
+     * tick late. Make up for that by returning a deadline one tick earlier. */
     return counted_on > 0 ? sent_tick + counted_on - 1 : 0;
 }
 
@@ -158,9 +160,9 @@ raft_tick raft_lease_left(const struct raft *r)
     if (!r->settings.options.lease || r->role != RAFT_LEADER ||
         !raft_own_term_is_committed(r) || r->timeout_now_sent ||
         r->transfer_to != RAFT_NO_SERVER) {
-        /* In these cases, reads must confirm leadership with heartbeats. During
-         * a leadership transfer, for example, the successor may be elected at
-         * any moment. */
+        /* We have no lease, so reads must confirm our leadership with
+         * heartbeats. During a leadership transfer, for example, our successor
+         * may be elected at any moment. */
         return 0;
     }
     for (size_t slot = 0; slot < r->config.member_count; slot++) {

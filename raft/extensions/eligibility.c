@@ -3,20 +3,24 @@
  * eligibility.c - the cases in which a server must not start an election.
  *
  * In Figure 2, every election timeout starts an election. Here, a server
- * ignores the timeout if it is not a voter. It may also do so just after a
- * restart, or while saving a vote to disk. */
+ * ignores the timeout in three cases:
+ * - It is not a voter (raft_may_campaign() has one exception).
+ * - It has just restarted, and leader leases are on.
+ * - It is still saving a vote to disk, and PreVote is on. */
 #include "raft/internal.h"
 
 static bool is_eligible(const struct raft *r)
 {
     if (r->hold_ticks_left > 0) {
-        /* We have just restarted, so do not start an election yet. A leader may
-         * still be relying on us not to replace it (check_quorum.c). */
+        /* We have just restarted. Before that, we may have promised the leader
+         * not to replace it for a while. It serves reads on the strength of
+         * that promise (see leases in check_quorum.c). */
         return false;
     }
     if (raft_vote_is_being_persisted(r)) {
-        /* Our vote is still being written to disk. Do not start a new election,
-         * because that vote may yet decide the current one. */
+        /* We have voted, for ourselves or another server, and are still saving
+         * the vote to disk. That vote may yet elect a leader, so do not start a
+         * new election. */
         return false;
     }
     return raft_may_campaign(r);

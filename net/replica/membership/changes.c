@@ -101,17 +101,17 @@ static bool may_queue(const struct request *request)
     return request_params_of(request)->change != REQUEST_MEMBERS_SET;
 }
 
-/* Returns true if the membership change may proceed, and false if it must wait
- * or has failed. Fails the change if it is still waiting at
- * quorum_deadline_ns. */
+/* Returns true if a majority of the new configuration is reachable, or if the
+ * operator forces the change. Otherwise returns false, and fails the change
+ * once quorum_deadline_ns has passed. */
 static bool check_new_quorum(struct server *server)
 {
     struct changes *c = &server->changes;
     char reason[sizeof((struct request_result *)0)->reason];
 
-    /* Unless the operator forces the change, a majority of C_new must be
-     * reachable. Otherwise joint consensus would block all commits, even one to
-     * cancel the change (section 6). */
+    /* During joint consensus, every commit needs a majority of C_new (section
+     * 6). Without that majority, the cluster would be stuck, and could not even
+     * undo the change. */
     if (request_params_of(c->request)->force ||
         target_config_has_quorum(server, reason, sizeof reason)) {
         return true;
@@ -255,11 +255,11 @@ void changes_poll(struct server *server)
     }
 }
 
-/* Passes the addresses in an "add members" request to the network layer, as
- * fallbacks for unreachable members.
+/* Saves the addresses in an "add members" request, so that the network layer
+ * can try them when a member is unreachable.
  *
- * A member restarted with --join sends this request too. That lets the members
- * find each other even if all their addresses have changed. */
+ * Suppose that all members restart at new addresses, with --join. Each asks to
+ * be added again, and its request reveals its new address. */
 static void add_address_hints(struct server *server,
                               const struct request *request)
 {

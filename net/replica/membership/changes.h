@@ -53,9 +53,8 @@ struct changes {
      * configuration; 0 if any id will do. The change fails if the server
      * reports a different id. */
     raft_server_id expected_ids[RAFT_MAX_VOTERS];
-    /* One flag per member of the new configuration. True while the leader still
-     * has to check whether a different server now runs at that member's
-     * address. */
+    /* True for member i until the leader has checked that the member still has
+     * the same id. A server gets a new id when its data directory is wiped. */
     bool maybe_replaced[RAFT_MAX_VOTERS];
     /* A new server may already be running as a single-server cluster. True once
      * the leader has asked all such servers to join our cluster instead. */
@@ -122,9 +121,9 @@ bool target_config_is_replaced(const struct server *server,
  * Servers being added are assumed to be reachable. */
 bool target_config_has_quorum(const struct server *server, char *reason,
                               size_t bytes);
-/* A server gets a new id when its data directory is wiped. This function
- * handles that case for member `i` of the new configuration: it forgets the old
- * id, but keeps the address. */
+/* Turns changes.wanted.members[i] into a server to be added: same address, but
+ * id not yet known. Used when a member has lost its data directory, and with it
+ * its old id. */
 void target_config_replace(struct server *server, size_t i);
 
 /* ---- new_members.c --------------------------------------------------------
@@ -152,8 +151,9 @@ bool new_members_is_listed(const struct raft_change *change, raft_server_id id,
  * arrived. */
 void new_members_discover(struct server *server, uint64_t since_ns);
 
-/* Prepares the servers that a membership change adds. Waits for each to report
- * its id, and then asks any that belong to another cluster to join ours.
+/* Checks whether the servers being added are ready to join. Each must report
+ * its id. One that was started as a single-server cluster is also asked to
+ * leave that cluster.
  *
  * Never blocks; call it in each event loop iteration until the change is
  * submitted to Raft. On failure, explains why in `reason`. */
@@ -175,11 +175,11 @@ void new_members_reset(struct server *server);
 
 /* ---- member_names.c ------------------------------------------------------ */
 
-/* Gives each unnamed server in `members` the display name that it announced.
- * `now` is the current configuration.
+/* Fills in the missing names in `members`, using the name that each server sent
+ * when it connected. `now` is the current configuration.
  *
- * Does nothing if a current or new member might run an older release that
- * cannot decode names. */
+ * Older releases cannot decode names, so this does nothing if any member might
+ * be running one. */
 void member_names_fill(const struct server *server,
                        const struct raft_config *now,
                        struct raft_member *members, size_t count);
@@ -190,8 +190,9 @@ void member_names_fill(const struct server *server,
 const char *member_names_announced(const struct server *server,
                                    raft_server_id id);
 
-/* Returns true if display names may be stored in the current configuration,
- * `now`. Every member must run a release that can decode them. */
+/* Returns true if every member of `now`, the current configuration, is known to
+ * support member names. Older releases cannot decode a configuration that
+ * contains names. */
 bool member_names_supported(const struct server *server,
                             const struct raft_config *now);
 

@@ -11,9 +11,9 @@
 
 enum { FAMILY_BITS = 16 };
 
-/* Hashes a number, to make the id prefix of a restored cluster. Copying the
- * original cluster's prefix would not work: the original would then look like
- * one of the restored copies. */
+/* Hashes a number. Copies of a cluster recognize each other by the top bits of
+ * their ids. Those bits come from a hash, so that the original cluster is not
+ * mistaken for a copy. */
 static uint64_t mix(uint64_t number)
 {
     return (number ^ number >> 32) * UINT64_C(0x9e3779b97f4a7c15);

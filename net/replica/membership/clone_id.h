@@ -3,11 +3,12 @@
  * clone_id.h - ids for the clusters that --restore and --force-new-cluster
  * create.
  *
- * Restoring the same data twice creates two clusters, which must recognize each
- * other (clones.h). Their ids therefore share the top 16 bits.
+ * An operator may restore one backup twice by mistake, which creates two
+ * clusters. Their ids get the same top 16 bits, so that the mistake can be
+ * detected (clones.h).
  *
- * The other bits are random. If the two clusters had the same id, they could
- * overwrite each other's log entries. */
+ * The other bits are random, so that the ids still differ. Clusters with the
+ * same id could overwrite each other's log entries. */
 #ifndef NET_REPLICA_MEMBERSHIP_CLONE_ID_H
 #define NET_REPLICA_MEMBERSHIP_CLONE_ID_H
 

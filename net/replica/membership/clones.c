@@ -11,9 +11,9 @@
 #include "net/replica/membership/clone_id.h"
 #include "net/replica/server.h"
 
-/* A restored server delays client requests while it asks other servers whether
- * they restored the same backup (see clones.h). It asks PROBE_ROUNDS times, in
- * case a server is still starting. */
+/* Limits on how long a restored server delays clients while it checks that no
+ * other server restored the same backup. It asks the others PROBE_ROUNDS times,
+ * in case one is still starting. */
 enum { PROBE_ROUNDS = 2, GRACE_MS = 3000 };
 
 /* Recognizes a restored cluster by its huge log indexes. To avoid reusing the
@@ -69,9 +69,9 @@ bool clones_should_probe(const struct server *server,
                : hello->cluster_id == ours && clones_switch_interrupted(server);
 }
 
-/* Connects to another cluster that was restored from the same data, so that it
- * learns about ours. Both must agree on which one serves clients, or their data
- * would diverge. */
+/* Connects to a server that restored the same backup as we did. The connection
+ * tells that server that we exist, so that it can check which of us should
+ * serve clients. */
 static void dial(struct server *server,
                  const struct cluster_clone *cluster_clone)
 {
@@ -118,8 +118,9 @@ void clones_decide(struct clones *clones, const struct cluster_clone *self,
                    const struct cluster_clone *first)
 {
     if (first->cluster_id == 0 && clones->must_yield) {
-        /* The cluster that serves clients in our place has become unreachable.
-         * It may still be accepting writes, so keep rejecting requests here. */
+        /* We stopped serving clients because we found a duplicate of our
+         * cluster. The duplicate is unreachable now, but may still be accepting
+         * writes, so keep rejecting requests. */
         return;
     }
     clones->first = *first;
@@ -157,8 +158,8 @@ bool clones_in_grace_period(const struct server *server)
 {
     const struct clones *const clones = &server->clones;
 
-    /* Always wait for the first round of queries. Wait for further rounds only
-     * during the first GRACE_MS of the search. */
+    /* Clients wait while we ask the other servers whether they restored the
+     * same backup as we did. After GRACE_MS, one round of asking is enough. */
     return clones->began_ns != 0 &&
            (clones->probe_count == 0 ||
             (clones->probe_count < PROBE_ROUNDS &&

@@ -20,18 +20,18 @@
 struct net_hello;
 struct server;
 
-/* Priorities, from lowest to highest, for clusters restored from the same
- * backup. To keep their data from diverging, only the cluster with the highest
- * priority serves clients. On a tie, the smaller cluster id wins. */
+/* Restoring one backup on two machines creates two clusters, called clones.
+ * Only the clone with the higher rank may serve clients. Ranks are listed from
+ * lowest to highest; on a tie, the smaller cluster id wins. */
 enum clone_rank {
-    /* No writes since the restore. If this cluster loses, its server joins the
-     * winner. */
+    /* The cluster holds only the backup's data. Its server can therefore join a
+     * higher-ranked cluster without losing anything. */
     CLONE_UNWRITTEN,
-    /* The cluster has accepted writes. If it loses, it rejects all requests,
-     * because diverged logs cannot be merged. */
+    /* The cluster has accepted new writes, so it cannot merge with another. If
+     * it finds a higher-ranked cluster, it rejects all requests. */
     CLONE_WRITTEN,
-    /* The cluster does not search for other copies of itself, so it will never
-     * give way to one. For example, it already has several members. */
+    /* The cluster keeps serving clients even if it has a duplicate. For
+     * example, any cluster with several members has this rank. */
     CLONE_ESTABLISHED
 };
 
@@ -50,18 +50,17 @@ struct clones {
     /* When this server began to search for clones; 0 if it is not searching. A
      * clone is another cluster that was restored from the same data as ours. */
     uint64_t began_ns;
-    /* How many times this server has queried all known servers, to find out
-     * whether they restored the same backup. */
+    /* How many times we have asked all known servers about their clusters, in
+     * order to find duplicates of ours. */
     unsigned probe_count;
-    /* The highest-ranking other cluster that was restored from the same backup
-     * as ours (see enum clone_rank). */
+    /* The duplicate of our cluster that we have found. If there are several,
+     * this is the one that clone_outranks() prefers. */
     struct cluster_clone first;
-    /* We connect to the cluster in `first`, so that it learns that ours exists.
-     * This is the id of the last cluster contacted, kept to avoid connecting
-     * again. */
+    /* The id of the duplicate cluster that we last announced ourselves to. Kept
+     * so that we do not connect to it again. */
     uint64_t notified_cluster;
-    /* True if this server must reject client requests, because another cluster
-     * serves them in our place (see the top of this file). */
+    /* True if this server must reject client requests. One backup was restored
+     * as two clusters, and the other cluster was chosen to serve. */
     bool must_yield;
     bool warned;
 };
@@ -70,35 +69,37 @@ struct clones {
  * --force-new-cluster. */
 bool clones_is_restored(const struct server *server);
 
-/* Updates server->clones with the caller's search for other clusters restored
- * from the same backup. Returns true if the search should continue. Called once
- * per event loop iteration.
+/* Records the progress of the caller's search for duplicates of our cluster.
+ * Returns true if the search should continue. Called once per event loop
+ * iteration.
  *
- * - `may_probe`: false if the caller can no longer search.
- * - `first`: the highest-ranking cluster found (enum clone_rank).
+ * - `may_probe`: true while the caller is able to search.
+ * - `first`: the duplicate found; if several, the one that clone_outranks()
+ *   prefers.
  * - `probe_count`: how many times all known servers have been queried. */
 bool clones_poll(struct server *server, bool may_probe,
                  const struct cluster_clone *first, unsigned probe_count);
 
-/* Returns our cluster's rank (enum clone_rank) as text: "written" if it has
- * accepted a write since it was restored, or else "unwritten". Returns NULL
- * unless this server is searching for other restored copies. */
+/* Returns "written" if our cluster has accepted a write since it was restored
+ * from a backup, and "unwritten" if not. Returns NULL if this server is not
+ * looking for duplicates of its cluster. */
 const char *clones_rank_text(const struct server *server);
 
-/* Returns true if this server has discarded its log in order to join another
- * cluster, but has no configuration from that cluster yet. A restart between
- * the two steps can leave it in this state. */
+/* Returns true if this server is halfway through moving to another cluster, for
+ * example after a restart. It has erased its old log, but has not received the
+ * new cluster's configuration. */
 bool clones_switch_interrupted(const struct server *server);
 
-/* Compares our cluster, `self`, with `first`, the highest-ranking other cluster
- * restored from the same backup. Sets clones->must_yield if ours loses, and so
- * must stop serving clients. */
+/* Decides which of two clusters restored from the same backup may serve
+ * clients: ours (`self`) or the other (`first`). Sets clones->must_yield if the
+ * other is chosen. */
 void clones_decide(struct clones *clones, const struct cluster_clone *self,
                    const struct cluster_clone *first);
 
-/* Returns true if we should ask a newly connected peer about its cluster. We
- * ask if its cluster id suggests that it restored the same backup as we did. We
- * also ask in order to finish joining its cluster. */
+/* Returns true if we should ask a newly connected peer to describe its cluster.
+ * There are two cases:
+ * - The peer's cluster may be a duplicate of ours, judging by the cluster id.
+ * - We began to join the peer's cluster, but were interrupted. */
 bool clones_should_probe(const struct server *server,
                          const struct net_hello *hello);
 

@@ -37,11 +37,12 @@ struct forwarded_changes {
 
 struct server;
 
-/* Takes ownership of a request to add or remove one server, for forwarding to
- * the leader. The request must have a deadline.
+/* Queues a membership change for forwarding to the leader. On success, takes
+ * ownership of the request and returns true.
  *
- * Returns false if the request is unsuitable or too many are pending. The
- * caller then still has to answer the client. */
+ * Returns false if the queue is full; the caller must then answer the client.
+ * Also returns false unless the request has a deadline and adds or removes
+ * exactly one server. */
 bool forwarded_changes_submit(struct server *server, struct request *request);
 /* Sends waiting membership changes from this follower to the leader. Also
  * answers the clients whose changes have finished or timed out. Called once per

@@ -6,8 +6,8 @@
  * The initial servers (--peers) first wait until they are all reachable. Then
  * one of them creates the cluster and invites the rest (bootstrap.c).
  *
- * If any of them already has a cluster, no new one is created. Otherwise,
- * wiping one server's disk could start a second cluster.
+ * They create a cluster only if none of them has one yet. This keeps a server
+ * whose disk was wiped from starting a second cluster.
  *
  * All functions run on the event loop thread. */
 #ifndef NET_REPLICA_MEMBERSHIP_JOIN_H
@@ -23,15 +23,15 @@ struct server;
  * that loses its data and restarts with --bootstrap creates a new cluster. It
  * notices the mistake when members of its old cluster connect to it. */
 struct self_bootstrap {
-    /* The handshake of the last peer that mistook us for another server. Used
-     * to tell the operator which peer that was. */
+    /* The last peer that connected to our address expecting a different server
+     * id. Kept so that error messages can name that peer. */
     struct net_hello expected_by;
     /* The last time that a peer connected to us while expecting a different
      * server id; 0 if that has never happened. */
     uint64_t expected_ns;
-    /* After creating a cluster, this server delays client requests until this
-     * time. If it already belonged to a cluster, the delay lets the old members
-     * contact it. */
+    /* A server that has just created a cluster delays clients until this time.
+     * If the server has merely lost its disk, its former peers will connect
+     * meanwhile and reveal the mistake. */
     uint64_t grace_until_ns;
     bool warned;
 };
@@ -81,9 +81,11 @@ struct join {
  * contacted us. Used while this server has no cluster configuration yet. */
 void join_dial(struct server *server);
 
-/* Handles the handshake of a newly connected peer. If the peer is a new member
- * that lacks our cluster id, invites it to join. If we are the new member,
- * saves the peer's address so that we can connect back. */
+/* Handles the handshake of a newly connected peer:
+ * - If our configuration lists the peer, but the peer has no cluster id yet,
+ *   sends it ours.
+ * - If we have no configuration yet, saves the peer's address so that we can
+ *   connect back. */
 void join_on_hello(struct server *server, const struct net_hello *hello);
 /* Records that the peer `by` has invited this server into its cluster. The next
  * join_poll() joins that cluster. The invitation is ignored if this server
@@ -117,11 +119,12 @@ int switch_cluster_poll(struct server *server);
 void bootstrap_wait_reason(const struct server *server, char *reason,
                            size_t bytes);
 
-/* Checks that all initial servers have the same --peers list and state machine.
- * Servers with different lists could create two clusters.
+/* Checks that all initial servers run the same application with the same
+ * --peers list. Servers with different lists could create two clusters.
  *
- * Writes to `reason` only if the cluster cannot be created yet. Call this after
- * bootstrap_wait_reason(), which resets `reason`. */
+ * If the check fails or cannot finish yet, writes why to `reason`. Otherwise
+ * leaves `reason` as bootstrap_wait_reason() set it, so call that function
+ * first. */
 void bootstrap_check_peers(struct server *server, char *reason, size_t bytes);
 
 /* Returns true if the sender of `hello` is one of the servers listed in
@@ -142,27 +145,26 @@ int bootstrap_alone(struct server *server);
  * has accepted no write. */
 bool self_bootstrap_is_empty(const struct server *server);
 
-/* Records that a member of another cluster mistook us for one of its peers. We
- * probably were that peer, until we lost our data directory. */
+/* Records that the peer `by` connected to our address expecting a different
+ * server id. The likely cause is that we lost our data directory, and with it
+ * our old id. */
 void self_bootstrap_on_expected(struct server *server,
                                 const struct net_hello *by);
 
-/* Returns true while client requests must wait, for about a second after this
- * server creates an empty cluster. The wait gives us time to learn whether we
- * already belong to another cluster (self_bootstrap.c). */
+/* Returns true while clients must wait, for about a second after this server
+ * creates a new cluster. If the server has merely lost its disk, its former
+ * peers will connect meanwhile and reveal the mistake. */
 bool self_bootstrap_in_grace_period(struct server *server);
 
-/* Returns true if this server must reject requests because it seems to have
- * created a second cluster by mistake (see self_bootstrap.c). In that case,
- * writes advice for the operator to `reason`. */
+/* Returns true if this server must reject requests, and then writes advice for
+ * the operator to `reason`. This happens when a server loses its disk, and
+ * creates a new cluster instead of rejoining its old one. */
 bool self_bootstrap_must_yield(const struct server *server, char *reason,
                                size_t bytes);
 
-/* Returns true if this server must reject requests, because another cluster
- * should serve them. In that case, writes an explanation to `reason`.
- *
- * For example, restoring one backup on two machines creates two clusters, and
- * only one may serve clients. */
+/* Returns true if this server must reject requests, because its cluster is an
+ * accidental duplicate of another. In that case, writes an explanation to
+ * `reason`. See clones.h and self_bootstrap.c for how duplicates arise. */
 bool join_must_yield(const struct server *server, char *reason, size_t bytes);
 
 /* ---- not_ready.c --------------------------------------------------------- */

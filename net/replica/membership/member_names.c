@@ -14,7 +14,7 @@ static bool is_self(const struct server *server, raft_server_id id)
     return id == storage_identity(server->storage)->server_id;
 }
 
-/* ---- Functions that decide whether member names may be stored ------------ */
+/* ---- Checks that every member can decode names in a configuration -------- */
 
 static bool has_names(const struct raft_member *members, size_t count)
 {
@@ -66,8 +66,9 @@ bool member_names_supported(const struct server *server,
 
 /* ---- Finding each member's name ------------------------------------------ */
 
-/* Returns the display name of server `id`, or "" if it has none. Also returns
- * "" if the name is just the server's address, because addresses can change. */
+/* Returns the name of server `id`, or "" if it has none. A name that merely
+ * repeats the server's address counts as none, because it would be misleading
+ * after the server moves. */
 const char *member_names_announced(const struct server *server,
                                    raft_server_id id)
 {

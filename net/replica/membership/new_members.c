@@ -17,14 +17,16 @@
 enum {
     /* The longest that we wait for a new server to answer our connection. */
     DIAL_S = 6,
-    /* A new server may be running its own single-server cluster. It gets this
-     * long to leave that cluster and join ours. */
+    /* The operator may have started the new server as a single-server cluster.
+     * We wait this long for it to leave that cluster and join ours. */
     SWITCH_S = 3,
-    /* The least time that a new server gets to answer, even if the client is
-     * about to time out. */
+    /* The shortest that we wait for a new server to answer our connection. This
+     * applies when the request to add it has spent most of its time in the
+     * queue. */
     MIN_DIAL_MS = 200,
-    /* A member whose disk was wiped comes back with a new id. We allow at least
-     * this long to reconnect to it. */
+    /* When a member turns out to have a new id (its disk was wiped), we must
+     * reconnect to it. We wait at least this long before failing the membership
+     * change. */
     REPLACEMENT_MS = 1000
 };
 
@@ -205,9 +207,9 @@ static void drop(struct changes *c, size_t i)
             following * sizeof c->maybe_replaced[0]);
 }
 
-/* Removes entry `i` from the new configuration, because server `id` is also
- * listed under another address. If that other address is unreachable or
- * outdated, the address from entry `i` replaces it. */
+/* Handles server `id` being listed twice, under two addresses, by removing
+ * wanted.members[i]. If the remaining address is unreachable or outdated, the
+ * server gets the removed address instead. */
 static void merge_duplicate(struct server *server, size_t i, raft_server_id id)
 {
     struct changes *c = &server->changes;
@@ -364,8 +366,9 @@ static void ask_to_switch(struct server *server)
 {
     struct changes *c = &server->changes;
 
-    /* First make our own cluster permanent. Otherwise we could move to another
-     * cluster ourselves, and leave the new servers without a leader. */
+    /* We are about to ask other servers to join our cluster, so give up our own
+     * option to leave it (switch_cluster.c). If we left, they would have no
+     * leader. */
     server_finalize_cluster_id(server);
     c->switch_requested = true;
     c->new_members_deadline_ns = net_clock_ns() + SWITCH_S * NS_PER_S;
@@ -423,9 +426,8 @@ enum new_members_state new_members_poll(struct server *server, char *reason,
 
 /* ---- Explaining why a membership change failed --------------------------- */
 
-/* Writes to `reason` why adding servers failed. Returns true if a new server
- * refused to join, meaning that it was reachable but never accepted our
- * invitation. */
+/* Writes to `reason` why adding servers failed. Returns true if the cause is a
+ * new server that is reachable, but ignored our request to join the cluster. */
 bool new_members_declined(const struct server *server, char *reason,
                           size_t bytes)
 {

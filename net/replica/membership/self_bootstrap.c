@@ -11,11 +11,12 @@
 #include "net/replica/server.h"
 
 enum {
-    /* How long a server delays requests after creating a cluster, in case
-     * members of its old cluster contact it. They try every second. */
+    /* How long a server delays clients after creating a cluster. If it has
+     * merely lost its disk, its former peers will reveal that by connecting.
+     * They try every second. */
     GRACE_MS = 1100,
-    /* How long a server rejects requests after a member of its old cluster
-     * contacts it. */
+    /* A connection from a former peer shows that we created our cluster by
+     * mistake. We reject clients for this long after each such connection. */
     EXPECTED_FOR_MS = 5000
 };
 
@@ -45,8 +46,8 @@ bool self_bootstrap_must_yield(const struct server *server, char *reason,
     const struct self_bootstrap *self_bootstrap = &server->join.self_bootstrap;
     const char *const join = server->options->join;
 
-    /* Only an empty cluster stops serving. A cluster that holds data carries
-     * on. */
+    /* Reject clients only if our cluster holds no data, and a peer recently
+     * looked for a different server at our address. */
     if (!self_bootstrap_is_empty(server) || self_bootstrap->expected_ns == 0 ||
         net_clock_ns() - self_bootstrap->expected_ns >
             EXPECTED_FOR_MS * NS_PER_MS) {

@@ -52,8 +52,8 @@ static int discard_old_cluster(struct server *server, uint64_t into)
 {
     struct storage_error error;
 
-    /* No write can be in flight, because a server switches clusters only before
-     * its first write. */
+    /* No write is pending, because a server that has ever proposed a write
+     * refuses to leave its cluster. */
     raft_assert(server->pending.count == 0);
     reads_complete_all(server, REQUEST_NOT_LEADER);
     writes_complete_all(server, REQUEST_NOT_LEADER);
@@ -125,10 +125,12 @@ static int switch_to(struct server *server, const struct net_hello *by)
     return 0;
 }
 
-/* Returns true if this server can erase its data and join the cluster
- * `cluster_id` without losing anything. It must never have accepted a write or
- * added a member. If it was restored from a backup, the other cluster must come
- * from the same data. */
+/* Returns true if this server may leave its own cluster for `cluster_id`.
+ * Leaving erases the log, so the server must never have accepted a write or
+ * added a member.
+ *
+ * A server restored from a backup may join only a cluster restored from the
+ * same backup. */
 static bool may_switch_to(const struct server *server, uint64_t cluster_id)
 {
     const struct storage_identity *const identity =
@@ -147,8 +149,8 @@ int switch_cluster_poll(struct server *server)
         return 0;
     }
     server->join.switch_requested_by = (struct net_hello){0};
-    /* A peer wants us to join its cluster, which means erasing our log. Refuse
-     * if that could lose data, or if a membership change is in progress. */
+    /* Joining the peer's cluster erases our log. Decline if we hold data that
+     * the other cluster lacks, or if we are changing our own membership. */
     if (server->node == NULL || server->changes.request != NULL ||
         !may_switch_to(server, by.cluster_id)) {
         decline(server, &by);

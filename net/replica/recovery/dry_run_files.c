@@ -66,14 +66,16 @@ static int dry_open(void *self, int directory, const char *name, int flags)
 {
     const struct file_ops *const real = real_of(self);
     const bool is_new = (flags & O_EXCL) != 0;
-    /* A caller that creates a file still needs a valid descriptor. Any file
-     * will do, so use the data directory's lock file. */
+    /* A dry run only pretends to create files, but must still return a valid
+     * descriptor. Nothing will be written to it, so open the existing "lock"
+     * file instead. */
     const int handle =
         real->open(real->self, directory, is_new ? "lock" : name, O_RDONLY);
 
     if (handle < 0 && errno == ENOENT &&
         (is_new || strcmp(name, "lock") == 0)) {
-        /* There is no lock file, so use the directory itself. */
+        /* The "lock" file is missing, and a dry run must not create it. Return
+         * a descriptor for the directory as a stand-in. */
         return real->open(real->self, directory, ".", O_RDONLY);
     }
     return handle;

@@ -4,8 +4,9 @@
  * data directory holds. It follows the same rules as a starting server. */
 #include "net/replica/recovery/recovered_state.h"
 
-/* Returns true if the log contains the snapshot's last entry, or starts right
- * after it. If not, a starting server would discard the log. */
+/* Returns true if the log continues from the snapshot: it contains the
+ * snapshot's last entry, or starts right after that entry. A starting server
+ * keeps only such a log (as in Figure 13). */
 static bool holds_last_of(const struct raft_slice *log,
                           const struct raft_snapshot *snapshot)
 {

@@ -41,9 +41,11 @@ raft_index recovered_state_read(const struct raft_start *start,
 bool recovered_state_is_sole_voter(
     const struct recovered_state *recovered_state);
 
-/* Returns true if this data directory must be converted before its server can
- * run as a single-server cluster. That is so if it lists other voters, is
- * corrupt, or is only half converted. */
+/* Returns true if a server cannot run alone on this data directory as it is.
+ * The possible reasons are:
+ * - The server is not the only voter.
+ * - Some of the data is corrupt.
+ * - An earlier recovery was interrupted. */
 bool recovered_state_needs_recovery(
     const struct recovered_state *recovered_state);
 

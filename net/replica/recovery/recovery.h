@@ -29,9 +29,9 @@ struct recovery_machine {
      * entry. That happens if the data directory was written by a different
      * application, or by a newer version. */
     bool (*can_apply)(const struct raft_entry *entry);
-    /* Optional. Restoring data into a new cluster makes the log jump ahead to
-     * `index`. This callback can update any log indexes stored in `held`, the
-     * state that is about to be saved. */
+    /* Optional. A recovered cluster starts its log at `index`, above all the
+     * old indexes. This callback adjusts any log indexes in `held`, the state
+     * machine's data, before that data is saved as a snapshot. */
     void (*rebase)(void *held, raft_index index);
 };
 
@@ -47,8 +47,8 @@ struct recovery_directory {
  * file stays readable even if a newer snapshot replaces it. On failure, returns
  * NULL and fills in *error.
  *
- * Any thread may call this, but only after server_finalize_cluster_id(). Before
- * that, the server may close its storage at any time. */
+ * Any thread may call this, but only after server_finalize_cluster_id(). Until
+ * then, the server may move to another cluster, which closes its storage. */
 struct snapshot_file_reader *recovery_open_backup(struct server *server,
                                                   struct storage_error *error);
 

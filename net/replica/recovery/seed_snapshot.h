@@ -10,20 +10,22 @@
 
 #include "net/replica/recovery/recovery.h"
 
-/* Sets *index to the first log index for a recovered cluster: the current time
- * in microseconds. This must exceed `last`, the old log's last index, because
- * clients may remember old indexes.
+/* Chooses the first log index for a recovered cluster, and stores it in *index.
+ * Clients use indexes as version numbers, so no old index may be reused. The
+ * current time in microseconds serves as a number above them all.
  *
- * Returns 0, or -1 with *error set if the time is too low. */
+ * Returns 0, or -1 with *error set if that number does not exceed `last`, the
+ * old log's last index. */
 int seed_snapshot_choose_index(raft_index last, raft_index *index,
                                struct storage_error *error);
 
 /* Saves the state machine as a recovered cluster's first snapshot, with this
  * server as the only member. Returns 0, or -1 with *error set.
  *
- * Before the call, set of->last_index to the old log's last index, and
- * of->last_term to the new snapshot's term. Afterwards, *of describes the new
- * snapshot. */
+ * On success, *of describes the new snapshot. The caller must first set two of
+ * its fields:
+ * - last_index: the old log's last index. The snapshot gets a higher one.
+ * - last_term: the term to give the snapshot. */
 int seed_snapshot_write(struct storage *s,
                         const struct recovery_machine *machine,
                         const char *address, struct raft_snapshot *of,

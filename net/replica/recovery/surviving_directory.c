@@ -83,8 +83,8 @@ static int load(struct survivor *survivor)
     if (storage_load(survivor->storage, &survivor->start, error) == 0) {
         return read_loaded(survivor);
     }
-    /* storage_load() returns this error if an earlier attempt to recover the
-     * directory was interrupted. Continue that attempt. */
+    /* STORAGE_EIO without an errno is how storage_load() reports an interrupted
+     * recovery (see storage.h). Resume that recovery. */
     if (error->problem == STORAGE_EIO && error->errno_value == 0) {
         survivor->state->is_unfinished = true;
         return begin_and_load(survivor, survivor->state->identity.cluster_id);
@@ -219,9 +219,8 @@ static int create_cluster(struct survivor *survivor,
                           const char *address)
 {
     const struct recovered_state *state = survivor->state;
-    /* Derive the new cluster id from the old one, unless an interrupted attempt
-     * already did. Two clusters recovered from the same original can then
-     * recognize each other by their ids. */
+    /* If we are resuming an interrupted recovery, the directory already has its
+     * new cluster id. Otherwise generate one (see clone_id.h). */
     const uint64_t cluster_id = state->is_unfinished
                                     ? state->identity.cluster_id
                                     : clone_id_new(state->identity.cluster_id);

@@ -20,11 +20,12 @@ static bool can_queue_chunk(const struct server *server)
            MAX_QUEUED_BYTES;
 }
 
-/* Cuts short the transfer of a snapshot that we have failed to store.
+/* Stops the leader from sending the rest of a snapshot that we have failed to
+ * store. Returns *rest, a fake chunk that claims to hold all remaining bytes,
+ * for Raft to acknowledge.
  *
- * Builds and returns *rest, a fake chunk that claims to hold all remaining
- * bytes. Raft acknowledges those bytes, so the leader stops sending. The fake
- * chunk never reaches the disk. */
+ * This is safe because the fake chunk is never stored, so the snapshot is never
+ * installed. We ask for the snapshot again later. */
 static const struct raft_message *
 claim_remaining_bytes(const struct raft_message *message,
                       struct raft_message *rest)
@@ -67,8 +68,8 @@ void snapshots_store(void *self, const struct raft_install_snapshot *chunk)
 
     if (snapshot_retry_waits_for(&s->retry, &id)) {
         /* Storing this snapshot has already failed, so discard the chunk. Do
-         * not read its data: in this state, byte_count may exceed the buffer
-         * (see claim_remaining_bytes()). */
+         * not read its data: it may be a fake chunk from
+         * claim_remaining_bytes(), with fewer bytes than it claims. */
         return;
     }
     if (chunk->offset == 0) {
@@ -124,8 +125,9 @@ void snapshots_retry_poll(struct server *server)
     struct snapshot_retry *retry = &server->snapshots.retry;
 
     if (retry->waits && leader_has_changed(server)) {
-        /* Retry the failed transfer at once. The old leader's snapshot may have
-         * been corrupt, and the new leader has its own. */
+        /* We failed to store the previous leader's snapshot, perhaps because it
+         * was corrupt. The new leader has its own snapshot, so retry at
+         * once. */
         retry->until_ns = 0;
     }
     if (snapshot_retry_is_due(retry, net_clock_ns())) {
@@ -140,9 +142,9 @@ void snapshots_on_stored(struct server *server,
 {
     struct snapshots *s = &server->snapshots;
 
-    /* The snapshot was stored, so reset the retry backoff. Skip the reset if
-     * another transfer has failed in the meantime and is waiting to be
-     * retried. */
+    /* Reset the retry backoff after this success. The exception is when the
+     * leader began another transfer while we were writing to disk, and that one
+     * has already failed. */
     if (!s->retry.waits) {
         s->retry = (struct snapshot_retry){0};
     }

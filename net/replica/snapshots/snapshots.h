@@ -23,8 +23,8 @@ enum {
 /* An operator's request for a snapshot. */
 struct snapshot_request {
     struct request *request;
-    /* The request succeeds once a snapshot includes this index. It is the value
-     * that lastApplied had when the request arrived. */
+    /* The value of lastApplied when the operator asked for a snapshot. We
+     * report success once a snapshot includes this index. */
     raft_index wanted;
 };
 
@@ -35,8 +35,9 @@ struct snapshots_peer {
     struct snapshot_id of;
     /* True once the follower has acknowledged every byte of the snapshot. */
     bool has_all;
-    /* Rate-limits the leader's warning that this follower needs the same
-     * snapshot again. */
+    /* A follower that fails to install a snapshot asks for it again, and the
+     * leader logs a warning. This backoff limits how often the warning is
+     * logged. */
     struct snapshot_retry again;
 };
 
@@ -47,11 +48,12 @@ struct snapshots {
      * fails, and while the disk quota is exceeded. */
     uint64_t retry_ns;
     uint64_t file_bytes; /* size of the newest snapshot file */
-    /* The total bytes written to the log when the newest finished snapshot
-     * began. Log growth is measured from here. */
+    /* The value of the log's bytes-written counter at the newest snapshot.
+     * Subtracting it from the current value gives the log's growth since that
+     * snapshot. */
     uint64_t wal_bytes_at_newest;
-    /* The total bytes written to the log when the snapshot in progress
-     * began. */
+    /* The value of the log's bytes-written counter at the start of the snapshot
+     * that is now being written. */
     uint64_t wal_bytes_at_pending;
     /* The snapshot file being sent to followers; NULL if none. */
     struct snapshot_file_reader *reader;
@@ -106,8 +108,8 @@ void snapshots_complete_requests(struct server *server,
                                  enum request_outcome outcome,
                                  const char *reason);
 
-/* Starts a snapshot if one is due or was requested. Also completes each
- * snapshot request that the newest snapshot satisfies. */
+/* Starts a snapshot if one is due, or if an operator has asked for one. Answers
+ * the operator once a recent enough snapshot is on disk. */
 void snapshots_taking_poll(struct server *server);
 /* Tells Raft that the snapshot this server took is safely on disk, so that it
  * can discard the log entries that the snapshot covers. */
@@ -123,9 +125,10 @@ uint64_t snapshots_wal_bytes_written(const struct server *server);
 
 /* Checks an incoming InstallSnapshot message, and returns what to pass to Raft:
  * - Normally, `message` itself.
- * - NULL if the disk is too far behind. The leader will resend the chunk.
- * - A substitute, built in *rest, if storing this snapshot has already failed.
- *   Raft's reply to it tells the leader that we need no more chunks. */
+ * - NULL if too many chunks are waiting to be written to disk. The leader will
+ *   resend this chunk.
+ * - A fake chunk, built in *rest, if storing this snapshot has already failed.
+ *   It ends the useless transfer early, by posing as all the remaining data. */
 const struct raft_message *
 snapshots_filter_chunk(const struct server *server,
                        const struct raft_message *message,
@@ -144,9 +147,9 @@ void snapshots_on_stored(struct server *server,
 /* Logs a failure to store the leader's snapshot, and schedules a retry. */
 void snapshots_on_store_failed(struct server *server,
                                const struct snapshot_id *id, const char *error);
-/* Restarts a failed snapshot transfer after a delay. It reports the failure to
- * Raft, whose replies then make the leader send the snapshot again. Called once
- * per event loop iteration. */
+/* On a follower that failed to store a snapshot, waits for the retry delay and
+ * then tells Raft about the failure. Raft then asks the leader for the snapshot
+ * again. Called once per event loop iteration. */
 void snapshots_retry_poll(struct server *server);
 
 /* ---- sending.c ---------------------------------------------------------- */

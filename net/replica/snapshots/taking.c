@@ -11,9 +11,9 @@ enum {
      * The delay is long, because the cause of the failure is unlikely to go
      * away soon. */
     REWRITE_S = 60,
-    /* A new snapshot is postponed while the last one is being sent to a
-     * follower. This factor limits how much the log may grow in the meantime;
-     * see is_due(). */
+    /* We put off a new snapshot while sending the previous one to a follower.
+     * We stop waiting once the log's growth exceeds this factor times
+     * (snapshot_log_bytes + the previous snapshot's size). */
     SEND_GROWTH_FACTOR = 4
 };
 
@@ -88,9 +88,9 @@ void snapshots_submit(struct server *server, struct request *request)
         return;
     }
     if (request_params_of(request)->is_backup || clones_is_restored(server)) {
-        /* This snapshot may serve as a backup, so it must not be erased.
-         * Joining another cluster would erase it, so make our current cluster
-         * permanent. */
+        /* A brand-new server may still erase its data to join another cluster
+         * (membership/switch_cluster.c). Forbid that from now on, because this
+         * snapshot may be needed as a backup. */
         server_finalize_cluster_id(server);
     }
     raft_node_status(server->node, &status);
@@ -170,15 +170,17 @@ static bool is_due(struct server *server)
         return status.last_applied > s->corrupt_index ||
                net_clock_ns() >= s->rewrite_ns;
     }
-    /* The log must also grow by the size of the last snapshot, so that a large
-     * state is saved less often. */
+    /* Normally, no snapshot is due until the log has grown by min_growth or by
+     * the last snapshot's size, whichever is larger. A large state is thus
+     * saved less often. */
     if ((grown < min_growth || grown < s->file_bytes) &&
         !disk_space_wants_snapshot(server, grown) && !is_wanted(server)) {
         return false;
     }
     raft_node_status(server->node, &status);
-    /* A new snapshot would restart any transfer to a follower. Wait for the
-     * transfer, unless the log has grown far too large. */
+    /* A follower that is receiving our current snapshot would have to start
+     * over if we took a new one. So let it finish first, unless the log has
+     * grown far too large. */
     return !status.sending_snapshot ||
            grown > SEND_GROWTH_FACTOR * (min_growth + s->file_bytes);
 }

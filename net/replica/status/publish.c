@@ -10,11 +10,11 @@
 
 #include "net/replica/server.h"
 
-/* Records the leader's commit index. A starting server must apply the log up to
- * that index before it is ready for clients.
+/* Records the leader's commit index. A starting server is ready for clients
+ * once it has applied the log up to that index.
  *
- * Our own commitIndex could be too low, because it never exceeds the end of our
- * log (Figure 2, AppendEntries step 5; rule Fig2:AE.5). */
+ * Our own commitIndex would not do: it stops at the end of our log, which may
+ * be far behind the leader's (Fig2:AE.5). */
 void status_on_append_entries(struct server *server,
                               const struct raft_message *message)
 {
@@ -99,8 +99,8 @@ static bool may_be_missing_data(const struct server *server)
 }
 
 /* Returns true if the member names and addresses in server->status are up to
- * date. Each change is reported only once, so the caller must refresh them
- * whenever this returns false. */
+ * date. Also marks them as up to date, so the caller must refresh them if the
+ * result is false. */
 static bool are_names_current(struct server *server)
 {
     struct last_reported *last_reported = &server->last_reported;

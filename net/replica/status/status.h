@@ -43,11 +43,11 @@ struct last_reported {
  * AppendEntries. */
 void status_on_append_entries(struct server *server,
                               const struct raft_message *message);
-/* Returns the time until which other threads may serve reads without asking
- * Raft (the leader's lease), or 0 if they may not.
+/* Returns the end of the leader's lease: the time until which other threads may
+ * serve reads without asking Raft. Returns 0 if there is no lease.
  *
- * Returns 0 if `may_switch_cluster` is true, because the server might then
- * erase the state that they are reading. */
+ * `may_switch_cluster` says that this brand-new server may still erase its data
+ * to join another cluster. Such reads are then unsafe, so the result is 0. */
 uint64_t status_lease_until_ns(const struct server *server,
                                bool may_switch_cluster);
 /* Brings server.status up to date. */
