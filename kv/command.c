@@ -17,8 +17,8 @@ enum {
     /* Size of the session id and the sequence number. Only format versions 2
      * and later have these fields. */
     SEQUENCE_BYTES = 8 + 8,
-    /* Size of the transaction id. Only commands that are transactions (format
-     * version 3) have this field. */
+    /* Size of the ticket, a number that identifies a transaction. Other
+     * commands have no ticket. */
     TICKET_BYTES = 8,
     OPERATION_BYTES = 1 + 2, /* operation type and key length */
     EXTRA_BYTES = 8 + 8 + 8, /* flags, index, session */

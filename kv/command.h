@@ -85,8 +85,8 @@ struct kv_operation {
     size_t key_bytes;
     const uint8_t *value; /* the value to store; may be empty */
     size_t value_bytes;
-    /* KV_PUT and KV_DELETE do not use the next three fields. Set any unused
-     * field to 0. */
+    /* Set the next three fields to 0 unless the operation's type uses them.
+     * KV_PUT and KV_DELETE use none of them. */
     uint64_t flags; /* an opaque number that the client stores with the value */
     /* The expected log index of the key's last change. Used by KV_CAS,
      * KV_DELETE_CAS and KV_CHECK_INDEX. */

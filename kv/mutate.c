@@ -116,8 +116,9 @@ void kv_mutate_remove_keys(struct kv *kv, const struct kv_range *range)
     if (!range->is_prefix) {
         kv_mutate_unlock(kv, pair->session, range);
     } else if (held_count > 0) {
-        /* Some of the deleted keys were locked. Leave those locks for
-         * kv_apply_step() to release, a few at a time. */
+        /* Clients had locked some of the deleted keys, but we do not know which
+         * clients. Have kv_apply_step() visit every client session, and release
+         * its locks on those keys. */
         kv_internal_range(KV_INTERNAL_SESSION, 0, &sessions);
         kv->rest.is_left = true;
         kv->rest.pairs = kv_span_of(kv->rest.before.root, &sessions.range);

@@ -29,19 +29,18 @@ struct kv_session {
     /* A free-form description of the session, for clients to read. */
     const uint8_t *about;
     size_t about_bytes;
-    /* The keys that clients may not lock until this session expires. Only the
-     * server's placeholder sessions have such a list (see KV_DELAY_TEXT). NULL
-     * for a client's session. */
+    /* NULL for a client's session. The leader also creates dummy sessions,
+     * which keep clients from locking certain keys for a while. For a dummy,
+     * this lists those keys (see KV_DELAY_TEXT). */
     const char *delayed;
 };
 
-/* Marks a placeholder session. The leader creates one when a client's session
- * ends, to keep others from locking that client's keys for a while. See
- * "Sessions" in docs/storage.md.
+/* A session whose `about` field starts with this string is a dummy, used by the
+ * leader as a timer. See "The lock-delay after a session ends" in
+ * docs/storage.md.
  *
- * A placeholder's description is this text and then the blocked keys, each
- * ending in a NUL. The text is stored on disk, so do not add the missing
- * brace. */
+ * The string looks like JSON without its closing brace. Do not change it,
+ * because existing data files contain these exact bytes. */
 #define KV_DELAY_TEXT "{\"Name\":\"lock-delay\""
 
 /* Encodes a session's fixed-size settings, such as its time to live. To build
@@ -72,9 +71,9 @@ enum kv_internal_kind {
      * The client's key is appended to the record's key. The record has no
      * value. */
     KV_INTERNAL_LOCK = 'h',
-    /* A record of a session's latest write, used to detect retries. It reuses
-     * fields of struct kv_pair: the write's sequence number is in `flags`, the
-     * result code in `lock_index`, and the log index in `changed_index`. */
+    /* An internal record that holds the sequence number and outcome of a
+     * client's latest write, to detect retries (section 8). For its layout, see
+     * "Internal keys" in docs/storage.md. */
     KV_INTERNAL_SEQUENCE = 'n',
     /* An internal record that holds a session's settings and description.
      * kv_session_of() decodes it. */
@@ -88,9 +87,9 @@ struct kv_internal_range {
     struct kv_range range;
 };
 
-/* Data about sessions is stored under special keys. Builds the range of those
- * keys for session `id`, or for all sessions if `id` is 0. `kind` selects which
- * data, such as the session's locks. */
+/* Sets *range to a key prefix for looking up data about client sessions. The
+ * prefix matches the records of type `kind` that belong to session `id`, or to
+ * any session if `id` is 0. */
 void kv_internal_range(enum kv_internal_kind kind, uint64_t id,
                        struct kv_internal_range *range);
 

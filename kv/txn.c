@@ -33,9 +33,12 @@ void kv_txn_free(struct kv_txn *txn)
     }
 }
 
-/* Cleans up after a delete by prefix, one key per call, so as not to delay
- * heartbeats. If the key was locked, removes the separate record of that lock.
- * Returns true if more keys remain. */
+/* Handles only one deleted key per call. A transaction can delete millions of
+ * keys, and visiting them all at once would delay heartbeats.
+ *
+ * Releasing the keys' locks late is safe. Until the last call, readers see the
+ * state from before the transaction. The transaction itself never reads the
+ * records that list each session's locks. */
 bool kv_txn_release_next_lock(struct kv *kv)
 {
     struct kv_deleted_tree *const tree =
@@ -47,15 +50,13 @@ bool kv_txn_release_next_lock(struct kv *kv)
         const struct kv_pair *const current =
             kv_tree_find(kv->root, key.key, key.key_bytes);
 
-        /* If the transaction re-created the key and locked it for the same
-         * session, the lock is still valid. Otherwise release it. */
+        /* Release the lock that a client held on the deleted key. The exception
+         * is a key that the transaction created again, and locked for that same
+         * client session. */
         if (current == NULL || current->session != deleted->session) {
             kv_mutate_unlock(kv, deleted->session, &key);
         }
     }
-    /* Clients never see a half-finished cleanup. Until it ends, readers get the
-     * state from before the transaction. Transactions themselves never read the
-     * lock records that we remove. */
     tree->keys.first++;
     if (tree->keys.first == tree->keys.end) {
         kv_tree_release_later(tree->root, &kv->gone);
@@ -154,11 +155,13 @@ enum kv_result kv_txn_apply(struct kv *kv, struct kv_command_reader reader)
         kv_txn_drop_deleted_trees(kv);
     }
     kv->rest.is_left = kv->deleted_tree_count > 0;
-    /* On rollback, the items that the transaction removed return to the tree,
-     * so take them off the garbage list. Otherwise a later write could add one
-     * twice, and corrupt the list. */
+    /* kv->gone lists the pairs and nodes that are waiting to be freed. A
+     * rollback puts some of them back in the tree, so take those off the list.
+     * Otherwise a later write could list the same item twice, and corrupt the
+     * list. */
     while (!holds && kv->gone != gone_before) {
-        /* This frees nothing, because the old tree still refers to the item. */
+        /* Pop one item off the list. It is not freed, because the tree `before`
+         * still refers to it. */
         kv->gone = kv_tree_free(kv->gone, 1);
     }
     kv_tree_release_later(holds ? before : kv->root, &kv->gone);

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MIT
  *
- * txn.h - collects the results of a transaction: a list of operations that are
- * applied atomically.
+ * txn.h - delivers a transaction's results to the thread that submitted it. A
+ * transaction is a list of operations that are applied atomically.
  *
- * To receive the results, call kv_txn_begin() before the transaction's log
- * entry is applied. Any thread may call these functions. */
+ * The thread registers for the results with kv_txn_begin(), before the
+ * transaction's log entry is applied. Any thread may call these functions. */
 #ifndef KV_TXN_H
 #define KV_TXN_H
 
@@ -18,18 +18,21 @@ enum { KV_TXN_READ_BYTES = 8 << 20, KV_TXN_PAIR_BYTES = 200 };
 
 struct kv_txn_result {
     enum kv_result result;
-    /* A counted reference to the key-value pairs that the operation returns, as
-     * they were right after it ran. NULL if the key is missing. Read the pairs
-     * with kv_txn_each(). */
+    /* The data that the operation returns, as it was right after the operation
+     * ran. Read it with kv_txn_each().
+     *
+     * This is a counted reference to one key-value pair (NULL if the key is
+     * missing), or to the whole tree for a read by prefix. */
     struct kv_item *held;
-    /* For a read by prefix, `held` is a whole tree, and this range selects the
-     * matching pairs. */
+    /* For a read by prefix, the positions of the matching keys in sorted
+     * order. */
     struct kv_span span;
 };
 
 struct kv_txn {
-    /* A nonzero number that identifies the transaction. The caller chooses it,
-     * and puts the same number in the transaction's log entry. */
+    /* A nonzero id, chosen by the caller. The transaction's log entry carries
+     * it too, so that the code that applies the entry can find this struct and
+     * store the results. */
     uint64_t ticket;
     bool has_results;
     struct kv_txn_result results[KV_MAX_TXN_OPERATIONS];

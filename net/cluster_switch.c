@@ -56,8 +56,8 @@ const char *net_switch_send_request(struct net *net, struct net_peer *peer)
     if (peer->declined) {
         return net_reason_foreign_cluster;
     }
-    /* If we have already asked, keep waiting until the peer answers or the
-     * handshake times out. */
+    /* Ask the peer to join our cluster only once per connection. After that,
+     * wait until it answers or the handshake times out. */
     if (connection->switch_requested) {
         return NULL;
     }
@@ -86,8 +86,9 @@ const char *net_switch_on_request(struct net *net,
                                   struct net_connection *connection,
                                   const struct frame_route *route)
 {
-    /* Accept only one request per connection. Otherwise a sender could flood
-     * the application with requests, or fill our send queue with replies. */
+    /* A peer may ask us to switch clusters only once per connection. Otherwise
+     * it could flood us with these requests, and fill our send queue with
+     * refusals. */
     if (!connection->foreign || connection->switch_requested ||
         route->to != net->self.server_id ||
         route->cluster_id != connection->hello.cluster_id) {

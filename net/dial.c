@@ -13,8 +13,9 @@
 
 #include "net/internal.h"
 
-/* Returns the address at which to dial a peer that has an open connection to
- * us. Returns NULL if it has none. */
+/* Helps to find a peer that we failed to reach. If the peer has connected to
+ * us, returns the best address at which to connect back. Otherwise returns
+ * NULL. */
 static const char *announced_by(const struct net *net,
                                 const struct net_peer *peer)
 {
@@ -23,9 +24,9 @@ static const char *announced_by(const struct net *net,
 
         if (connection->fd >= 0 && net_is_member(net, connection) &&
             connection->hello.server_id == peer->target.server_id) {
-            /* If the configured address has failed since the peer connected,
-             * the peer has probably moved. Use the address from its HELLO frame
-             * then. */
+            /* If the peer connected to us, and we still could not reach its
+             * configured address afterward, it has probably moved. In that
+             * case, use the address that it announced in its handshake. */
             return peer->last_failure_ms > connection->opened_ms
                        ? connection->hello.raft_address
                        : peer->target.address;

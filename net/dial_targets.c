@@ -9,9 +9,9 @@
 
 #include "net/internal.h"
 
-/* Returns true if `peer`, an existing outbound connection, leads to the server
- * that `target` describes. The addresses must match. If `exactly` is true, the
- * server ids must be equal too. */
+/* Returns true if the outbound connection `peer` can be reused to reach
+ * `target`. The addresses must match. So must the server ids, except that an id
+ * may still be unknown if `exactly` is false. */
 static bool is_peer_of(const struct net_peer *peer,
                        const struct net_target *target, bool exactly)
 {
@@ -24,8 +24,9 @@ static bool is_peer_of(const struct net_peer *peer,
     if (sought == target->server_id) {
         return true;
     }
-    /* Also accept an unknown id, or a server that gave the wanted id in its
-     * last handshake. */
+    /* The ids differ, but this may still be the same server. One of the ids may
+     * not be known yet, or the peer may have introduced itself with the
+     * target's id. */
     return !exactly &&
            (sought == RAFT_NO_SERVER || target->server_id == RAFT_NO_SERVER ||
             (peer->hello_known && peer->hello.server_id == target->server_id));
@@ -36,8 +37,8 @@ static bool is_peer_of(const struct net_peer *peer,
 static struct net_peer *take_matching_peer(struct net_peer *old[], size_t count,
                                            const struct net_target *target)
 {
-    /* The first pass requires equal server ids. The second also accepts, for
-     * example, a server whose id is still unknown. */
+    /* Prefer a connection that was opened for the target's server id. Failing
+     * that, settle for one that may lead to the same server. */
     for (int exactly = 1; exactly >= 0; exactly--) {
         for (size_t i = 0; i < count; i++) {
             struct net_peer *const peer = old[i];
@@ -145,9 +146,8 @@ bool net_redial(struct net *net, raft_server_id server_id)
             continue;
         }
         peer->awaiting_hello = true;
-        /* We want to learn who runs at the peer's configured address. Forget
-         * any failed connection attempt, or dial.c might try a different
-         * address next. */
+        /* Make the next attempt use the peer's configured address. While a
+         * failure is on record, dial.c may try other addresses instead. */
         peer->last_failure_ms = 0;
         peer->backoff_ms = 0;
         if (peer->state == NET_PEER_WAITING) {

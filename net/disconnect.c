@@ -54,9 +54,9 @@ static uint32_t next_backoff(struct net *net, struct net_peer *peer)
     return half + next_random(net) % (half + 1);
 }
 
-/* Records a failed attempt to connect to a peer. Returns true if the peer is
- * unreachable, meaning that every combination of IP address and TLS key has
- * failed. */
+/* Records a failed attempt to connect to a peer. Returns true once every way to
+ * connect has failed. There can be several, because a host name can have
+ * several IP addresses, and we may have several TLS keys to try. */
 static bool record_failed_attempt(struct net_peer *peer,
                                   enum net_peer_state state, const char *reason)
 {

@@ -50,8 +50,8 @@ static bool is_same_server(const struct net_connection *existing,
 }
 
 /* Detects two processes that use the same server id, as happens when a data
- * directory is copied. Returns a live connection that has the id in `hello` but
- * announced a different address, or NULL. */
+ * directory is copied. `hello` gives a new sender's id and address. Returns a
+ * live connection with the same id but another address, or NULL. */
 static const struct net_connection *
 find_duplicate(const struct net *net, const struct net_connection *newest,
                const struct net_hello *hello)
@@ -122,9 +122,9 @@ static const char *reply_to_hello(struct net *net,
         net->stats.frames_rejected++;
         net_log_rejection(net, connection->from, rejection);
     } else if (frame->route.to == net->self.server_id) {
-        /* This connection replaces the sender's earlier ones. That is not true
-         * of a HELLO addressed to id 0, whose sender may only be asking who we
-         * are. */
+        /* The sender addressed us by our id, so this connection replaces its
+         * earlier ones. A sender that omits our id may only be probing to learn
+         * who we are. */
         close_older(net, connection);
     }
     const char *const reason = net_connection_send_hello(net, connection, id);

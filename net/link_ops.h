@@ -24,16 +24,16 @@ enum { NET_LINK_INBOUND = -1 };
  * the struct net calls them. */
 struct net_link_ops {
     void *self;
-    /* The number of ways to connect, called methods: one per pre-shared TLS
-     * key, plus plaintext if allowed. We try them in turn, because we do not
-     * know which a peer accepts.
-     *
-     * open() takes a method number, counting from 0, or NET_LINK_INBOUND for an
-     * inbound connection. */
+    /* The number of ways to connect, which we try in turn. There is one per TLS
+     * key (a server has several while keys are being rotated), plus one if
+     * plaintext is allowed. */
     size_t method_count;
-    /* Sets up a new connection on socket `fd`, and stores its encryption state
-     * in *link (NULL for plaintext). Returns NULL, or the reason to close the
-     * connection. */
+    /* Sets up a new connection on socket `fd`. Returns NULL on success, or an
+     * error message. Sets *link to the encryption state, or to NULL for
+     * plaintext.
+     *
+     * `method` selects the way to connect, from 0 to method_count - 1. For an
+     * inbound connection, it is NET_LINK_INBOUND. */
     const char *(*open)(void *self, int fd, int method, void **link);
     /* Frees a connection's encryption state. The caller closes the socket. */
     void (*close)(void *link);

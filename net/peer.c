@@ -34,8 +34,9 @@ struct net_peer *net_peer_create(struct net *net,
  * nothing until it becomes writable. */
 void net_peer_flush(struct net *net, struct net_peer *peer)
 {
-    /* During the handshake, always retry a blocked write. TLS is then waiting
-     * for data from the peer, rather than for room in the socket. */
+    /* During the handshake, retry even if the last write blocked. TLS cannot
+     * encrypt our data until the peer has answered, so a write can block
+     * although the socket has room. */
     if (peer->state < NET_PEER_HANDSHAKING ||
         (peer->state == NET_PEER_OPEN && peer->connection.blocked) ||
         !net_connection_has_output(&peer->connection)) {
@@ -110,9 +111,9 @@ static const char *mark_open(struct net *net, struct net_peer *peer)
         net->now_ms + NET_PING_INTERVAL * (uint64_t)net->heartbeat_ms;
     net_log(net, "peer connected addr=%s id=%016" PRIx64, peer->dialled,
             peer->hello.server_id);
-    /* If we dialed without knowing the peer's id, repeat our HELLO with that id
-     * filled in. Only then does the peer close any stale connections from us
-     * (handshake.c). */
+    /* If we connected without knowing the peer's id, send our HELLO again, now
+     * addressed to that id. The peer takes a HELLO without its id for a mere
+     * probe, and would keep our stale connections open (handshake.c). */
     return peer->target.server_id == RAFT_NO_SERVER
                ? net_connection_send_hello(net, &peer->connection,
                                            peer->hello.server_id)

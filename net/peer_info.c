@@ -170,9 +170,9 @@ void net_invite(struct net *net, raft_server_id server_id)
     }
 }
 
-/* Prefers the HELLO frame received on the connection that we opened. Inbound
- * connections are less trustworthy, because any process can connect to us and
- * claim an id. */
+/* Returns what the given server said about itself in its handshake, or NULL.
+ * Our own connection to that server is checked first, because any process can
+ * connect to us and claim an id. */
 const struct net_hello *net_hello_of(const struct net *net,
                                      raft_server_id server_id)
 {
@@ -232,9 +232,9 @@ static void configure(void *self, const struct raft_config *config)
     net->has_moved = false;
     for (size_t i = 0; i < config->member_count; i++) {
         const struct raft_member *const member = &config->members[i];
-        /* The configuration may list an address that this server no longer
-         * uses. Dial that one too, because another member may be running there
-         * now. */
+        /* If we have moved, the configuration may still list our old address.
+         * Connect to that address like any other, because another member may
+         * have taken it over. */
         const bool is_old_address =
             member->id == net->self.server_id &&
             strcmp(member->address, net->self.raft_address) != 0;

@@ -26,8 +26,8 @@ static void send_ping(struct net *net, struct net_peer *peer)
     }
     peer->ping_sent = true;
     /* Record where the PING ends in the output stream, so that we can tell when
-     * it has been delivered. This is an upper bound, because a queued heartbeat
-     * may still be dropped. */
+     * it has been delivered. The position may turn out slightly too high,
+     * because an outdated heartbeat can still be cut from the queue. */
     peer->ping_end = connection->sent_bytes + net_buffer_count(&connection->tx);
     peer->acked_bytes = acked_bytes(connection);
     peer->acked_ms = net->now_ms;
@@ -40,8 +40,8 @@ static void check_pong_timeout(struct net *net, struct net_peer *peer)
     /* On a slow link, the PING may be stuck behind earlier data. Restart the
      * timeout whenever TCP delivers more of that data.
      *
-     * Stop doing so once the PING is delivered. The peer's kernel acknowledges
-     * data even if its process hangs. */
+     * Data sent after the PING does not count. Otherwise a hung peer would look
+     * alive, because its kernel keeps acknowledging data. */
     if (acked > peer->acked_bytes && peer->acked_bytes < peer->ping_end) {
         peer->acked_ms = net->now_ms;
     }

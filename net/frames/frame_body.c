@@ -303,7 +303,8 @@ static bool is_valid_chunk(const struct raft_install_snapshot *is)
         return false;
     }
     if (is->is_heartbeat) {
-        /* A request that serves only as a heartbeat carries no data. */
+        /* An InstallSnapshot that is only a heartbeat must carry no snapshot
+         * data. */
         return is->byte_count == 0 && !is->done;
     }
     /* The final chunk must set `done`, and is the only one that may be

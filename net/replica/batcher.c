@@ -7,8 +7,8 @@
 #include "net/clock.h"
 #include "raft/base/numbers.h"
 
-/* The longest time that new requests wait for the previous batch to
- * complete. */
+/* A round is the time that one batch of writes or reads takes to complete. If a
+ * round lasts longer than this, new requests stop waiting for it. */
 #define LONG_ROUND_NS (20 * NS_PER_MS)
 
 void batcher_start(struct batcher *batcher, size_t count, uint64_t now_ns)
@@ -24,15 +24,16 @@ size_t batcher_target_size(struct batcher *batcher, bool decided,
     /* A batch has just completed, and its clients will probably send more
      * requests. Waiting briefly for those makes the next batch larger. */
     if (decided && batcher->count > 0) {
-        /* Assume one client per completed or queued request, and wait for three
-         * quarters of those clients. */
+        /* For example, if 6 requests just completed and 2 are queued, there are
+         * probably 8 active clients. Start the next batch once three quarters
+         * of them (6) have a request queued. */
         batcher->wanted = ((batcher->count + waiting) * 3 + 3) / 4;
         batcher->count = 0;
         batcher->until_ns = now_ns + raft_max(NS_PER_MS, batcher->round_ns / 4);
     }
-    /* Stop waiting at the deadline. Also skip batching when requests are very
-     * slow. The network is then the likely cause, and batching mainly saves
-     * disk time. */
+    /* Stop waiting for more requests at the deadline. Do not wait at all if the
+     * last request was very slow: that suggests a slow network, where larger
+     * batches gain little. */
     if (now_ns >= batcher->until_ns || batcher->round_ns >= LONG_ROUND_NS) {
         batcher->wanted = 1;
         return 1;

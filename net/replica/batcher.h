@@ -31,11 +31,11 @@ struct batcher {
 /* Records that a batch of `count` requests is now in flight. */
 void batcher_start(struct batcher *batcher, size_t count, uint64_t now_ns);
 
-/* Returns how many requests must be queued before the next batch may start.
- * Returns SIZE_MAX if the previous batch must complete first.
+/* Returns how many client requests must be queued before they are started
+ * together as the next batch. `waiting` is the number queued now.
  *
- * `decided` says whether the previous batch has completed. `waiting` is the
- * number of requests queued now. */
+ * `decided` is true if the previous batch has completed. Until it has, the
+ * result is SIZE_MAX ("keep waiting"), unless batches are taking too long. */
 size_t batcher_target_size(struct batcher *batcher, bool decided,
                            size_t waiting, uint64_t now_ns);
 

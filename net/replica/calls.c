@@ -18,11 +18,12 @@
  * effect. A caller that gave up first could only report "unknown". */
 #define GRACE_NS (200 * NS_PER_MS)
 
-/* Limits the total size of the writes in progress. Without a limit, writes
- * forwarded to the leader could fill the send queue and crowd out Raft
- * messages.
+/* Limits the total size of the writes in progress. A follower forwards writes
+ * to the leader on the connection that also carries Raft messages, and must
+ * leave room for those.
  *
- * The send queue must hold this many bytes plus one maximum-size write. */
+ * The last write may overshoot the limit. So keep this at least one
+ * maximum-size write below max_queue_bytes (net/net.h). */
 enum { WINDOW_BYTES = 4 << 20 };
 
 /* One request that the application made through the library. Both the event
@@ -200,8 +201,9 @@ static void on_result(void *self, const struct request_result *result)
     (void)pthread_mutex_unlock(&calls->lock);
 }
 
-/* Marks a request's result as delivered to the caller. If the request
- * succeeded, copies the state machine's reply to `answer`. May free `call`. */
+/* Hands a finished call over to the application. If the call succeeded, copies
+ * the state machine's reply to `answer`. Do not use `call` afterward, because
+ * it may have been freed. */
 static void collect(struct call *call, char *answer)
 {
     if (call->result == REPLICA_DONE && answer != NULL) {
@@ -211,8 +213,8 @@ static void collect(struct call *call, char *answer)
         memcpy(answer, reply, byte_count);
     }
     call->is_collected = true;
-    /* If the caller timed out, the event loop may still be using the request.
-     * on_result() then frees it later. */
+    /* Free the call now, unless the event loop is still working on it (as can
+     * happen after a timeout). In that case, on_result() will free it. */
     if (!call->is_in_server) {
         free_call(call);
     }
@@ -220,12 +222,13 @@ static void collect(struct call *call, char *answer)
 
 /* ---- Beginning a call ---------------------------------------------------- */
 
-/* Passes waiting requests to the event loop, oldest first, for as long as it
- * has room. The caller must hold calls->lock. */
+/* Passes waiting calls to the event loop, oldest first, up to a limit on the
+ * number and total size of the calls in progress. The caller must hold
+ * calls->lock. */
 static void submit_backlog(struct calls *calls)
 {
-    /* A follower must forward these requests to the leader, and can track only
-     * FORWARDED_MAX of them at a time. */
+    /* FORWARDED_MAX is the limit because a follower forwards each call to the
+     * leader, and can track only that many at a time. */
     while (calls->backlog.first != NULL && calls->in_server < FORWARDED_MAX &&
            calls->bytes_in_server < WINDOW_BYTES) {
         struct call *call = calls->backlog.first;
@@ -341,8 +344,9 @@ enum replica_result calls_run(struct calls *calls,
 
 /* ---- Events -------------------------------------------------------------- */
 
-/* Keeps the pipe behind replica_event_fd() readable only while the application
- * has results or notifications to collect. The caller must hold calls->lock. */
+/* Makes the pipe readable if a result or notification is waiting, and empties
+ * it otherwise. The application polls this pipe, which it gets from
+ * replica_event_fd(). The caller must hold calls->lock. */
 static void update_pipe(struct calls *calls)
 {
     const bool has_event = calls->ended.first != NULL || calls->state_changed ||

@@ -49,8 +49,8 @@ struct calls {
      * collected yet. */
     size_t uncollected;
     bool is_stopped;
-    /* True while calls->pipe holds a byte, which tells the program that it has
-     * something to collect. */
+    /* True while `pipe` holds a byte. The byte wakes the application when a
+     * result or notification is ready. */
     bool is_signaled;
 
     /* state_changed is true if entries were applied and the application has not

@@ -66,9 +66,9 @@ void server_on_message(struct server *server,
     }
     switch (message->type) {
     case RAFT_APPEND_ENTRIES:
-        /* Update the clock first, in case this process was paused. Otherwise
-         * the lost time would expire the election timer that this message
-         * restarts. */
+        /* Advance Raft's clock before this message resets the election timer.
+         * Suppose that this process was just paused for 5 seconds. Counting
+         * those seconds after the reset would start a needless election. */
         advance_clock(server);
         receive(server, message);
         if (server->last_reported.ready_index == 0) {
@@ -76,9 +76,9 @@ void server_on_message(struct server *server,
         }
         break;
     case RAFT_APPEND_ENTRIES_RESULT:
-        /* Do not update the clock before a follower's reply. After a pause, the
-         * leader would think that its followers had gone silent, and step
-         * down. */
+        /* Handle the reply without advancing Raft's clock first. Otherwise a
+         * leader whose process was just paused would see a long silence from
+         * its followers, and step down. */
         receive(server, message);
         break;
     case RAFT_REQUEST_VOTE:
@@ -95,7 +95,8 @@ void server_on_message(struct server *server,
         }
         break;
     case RAFT_INSTALL_SNAPSHOT_RESULT:
-        /* As with an AppendEntries reply, do not update the clock first. */
+        /* Handle the reply without advancing Raft's clock first. Otherwise a
+         * leader whose process was just paused could step down needlessly. */
         receive(server, message);
         snapshots_on_reply(server, message);
         break;
@@ -176,14 +177,16 @@ static void reject_requests(struct server *server, struct request *request)
     }
 }
 
-/* Returns true if this server may take new requests from its queue. If the
- * server must stop serving clients, also rejects all queued requests. */
+/* Returns true if this server may take new requests from its queue. If another
+ * cluster should be serving our clients (see join_must_yield()), rejects all
+ * queued requests and returns false. */
 static bool accepts_requests(struct server *server)
 {
     char reason[1];
 
-    /* A newly created or restored cluster first checks whether it should join
-     * another cluster instead. Leave requests queued until it knows. */
+    /* A new cluster may be a duplicate, for example if one backup was restored
+     * on two machines. Leave requests queued while this server looks for the
+     * other cluster. */
     if (self_bootstrap_in_grace_period(server) ||
         clones_in_grace_period(server)) {
         return false;
@@ -206,9 +209,10 @@ static void step_node(struct server *server)
                           request_queue_take_others(server->request_queue));
     }
     report_persisted(server);
-    /* Update the clock after dequeuing reads, and before serving them.
-     * Otherwise, after a pause, a leader could miss that its lease has expired,
-     * and return stale data (docs/consistency.md). */
+    /* Check the leader's lease against a time that is later than the reads'
+     * arrival. So advance the clock here, after dequeuing them. Otherwise a
+     * process that was just paused could rely on an expired lease, and return
+     * stale data (docs/consistency.md). */
     advance_clock(server);
     writes_poll(server, accepts);
     reads_start(server, accepts);
@@ -237,8 +241,8 @@ static uint32_t wait_ms(const struct server *server)
     }
     if ((server->batcher.count > 0 && server->pending.count == 0) ||
         (server->reads.batcher.count > 0 && server->reads.rounds == 0)) {
-        /* The requests in flight have all completed. Do not sleep, so that the
-         * next batch can start at once. */
+        /* A batch of writes or reads has just completed. Do not sleep, so that
+         * the next batch can start at once. */
         return 0;
     }
     if (server->writes != NULL || server->reads.idle_since_ns != 0 ||

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MIT
  *
- * fork_guard.c - when the program forks, closes the child's copies of each
- * server's data directory lock and listening socket. */
+ * fork_guard.c - makes a forked child process close the descriptors that it
+ * inherits from a server: the lock file and the listening socket. If the child
+ * kept them open, the server could not restart. */
 #include "net/replica/fork_guard.h"
 
 #include <pthread.h>

@@ -20,9 +20,9 @@ enum {
     /* Size of the fixed part of the leader's reply: the header, the request's
      * outcome (1 byte) and the leader's last applied index (8 bytes). */
     ANSWER_BYTES = HEADER_BYTES + 9,
-    /* Size of a NOTE_WITH_POLICY message's header. It adds two fields to the
-     * common header: a hash of the follower's access settings (8 bytes) and the
-     * request type (1 byte). */
+    /* Size of the longer header in messages of kind NOTE_WITH_POLICY. It adds
+     * the sender's policy (8 bytes) and the request type (1 byte). A policy is
+     * a hash of a server's access rules and size limits. */
     POLICY_HEADER_BYTES = HEADER_BYTES + 9,
     /* Size of an encoded struct apply_result: the state machine's result code
      * (4 bytes) and a log index (8 bytes). */
@@ -35,19 +35,20 @@ enum {
     /* How long to wait for the leader's reply before forwarding a read again. A
      * message may have been lost, and a read is safe to repeat. */
     READ_RETRY_MS = 500,
-    /* After the leader replies, how long poll_attempt() waits for this follower
-     * to apply as much of the log as the leader. Allows for several heartbeat
-     * intervals. */
+    /* After the leader replies, how long this follower waits to catch up with
+     * it, so that the client's next read sees the result. Allows for several
+     * heartbeats. Used only by poll_attempt(). */
     APPLY_MS = 300,
     /* After a leader change, how long poll_attempt() still waits for the old
-     * leader to answer a forwarded write. A deposed leader soon learns whether
-     * the write was committed. */
+     * leader to answer a forwarded write. The wait is worthwhile, because the
+     * new leader's AppendEntries soon shows the old one whether the write was
+     * committed. */
     DEPOSED_MS = 2000
 };
 
-/* When the leader rejects a forwarded write because disks are full, it puts
- * this value in the reply's applied index field. Older releases ignore that
- * field in a rejection. */
+/* The leader's reply to a forwarded write normally carries its applied index.
+ * This value, sent in its place, means "rejected because the cluster is out of
+ * disk space". Older releases ignore the index in a rejection. */
 #define INDEX_DISK_FULL UINT64_MAX
 
 /* ---- Functions that run on the follower that forwards a request ---------- */
@@ -137,7 +138,7 @@ static void send_to_leader(struct server *server, struct forwarded_request *f,
     free(message);
 }
 
-/* Completes a single-attempt request (see forwarding.h). The request's caller
+/* Completes a forwarded request whose caller does its own retries. The caller
  * receives `outcome`, and any result that the leader sent. */
 static void end_attempt(struct server *server, struct forwarded_request *f,
                         enum request_outcome outcome)
@@ -166,8 +167,8 @@ static bool expects_reply(const struct server *server,
            !raft_node_config(server->node)->is_joint;
 }
 
-/* Makes a single attempt to forward a request to the leader. Called in each
- * event loop iteration until the request completes.
+/* Sends a request to the leader, and on later calls checks whether it has
+ * completed. The request is never resent. Called in each event loop iteration.
  *
  * A failure has one of two outcomes:
  *
@@ -191,9 +192,9 @@ static void poll_attempt(struct server *server, struct forwarded_request *f,
         if (status->last_applied >= f->read_index) {
             end_attempt(server, f, REQUEST_DONE);
         } else if (now_ns >= f->retry_ns) {
-            /* We have not caught up with the leader in time. Fail a read,
-             * because it would see stale local state. A write still succeeds,
-             * because the leader has committed it. */
+            /* The leader has replied, but this follower has not caught up with
+             * it in time. A read must fail, because it would see stale data
+             * here. A write succeeds anyway, because it is committed. */
             end_attempt(server, f,
                         is_read(f) ? REQUEST_NOT_LEADER : REQUEST_DONE);
         }
@@ -376,9 +377,9 @@ static void reply(void *self, const struct request_result *result)
     raft_node_status(asked->server->node, &status);
     message[0] = NOTE_ANSWER;
     put_u64(message + 1, asked->id);
-    /* The protocol cannot carry the outcomes listed after REQUEST_STOPPING in
-     * the enum. Send REQUEST_BUSY instead: like them, it means that the request
-     * had no effect. */
+    /* The protocol carries only the values of enum request_outcome up to
+     * REQUEST_STOPPING. All higher values mean that the request had no effect,
+     * so report them as REQUEST_BUSY. */
     message[HEADER_BYTES] =
         (uint8_t)(result->outcome <= REQUEST_STOPPING ? result->outcome
                                                       : REQUEST_BUSY);

@@ -21,15 +21,15 @@ struct forwarded_request {
     /* The server that the request was sent to; RAFT_NO_SERVER while it waits to
      * be sent. */
     raft_server_id to;
-    /* The time at which to send the request again. A request that allows no
-     * retries stops waiting for the leader at this time instead. */
+    /* When to stop waiting for the leader. At this time the request is sent
+     * again or, if its caller does its own retries, is ended. */
     uint64_t retry_ns;
     /* The log index that this follower must apply before it completes the
      * forwarded read or write. The leader supplies its own last applied index
      * for this. It is 0 until the leader has replied. */
     raft_index read_index;
-    /* The result of applying the write on the leader. Used only for
-     * single-attempt requests (see forward_submit()). */
+    /* The result of applying the write on the leader. Used only if
+     * request_params.policy is nonzero. */
     struct apply_result applied;
     struct forwarded_request *older, *newer;
 };
@@ -54,12 +54,11 @@ struct server;
 /* Takes ownership of a request, in order to forward it to the leader. Returns
  * false if the request cannot be forwarded; the caller must then complete it.
  *
- * Requests are sent in order, and resent after a leader change. A write that
- * may have taken effect is never resent.
+ * Requests are sent in order. After a leader change they are sent again, except
+ * for writes that may already have taken effect.
  *
- * A caller that does its own retries sets request_params.policy to a nonzero
- * value. Its request then gets a single attempt: it is sent at once, or
- * fails. */
+ * If request_params.policy is nonzero, the request is sent at once or fails,
+ * and any retry is up to the caller. */
 bool forward_submit(struct server *server, struct request *request);
 /* Sends, retries, completes or times out the forwarded requests. Called once
  * per event loop iteration. */
@@ -70,7 +69,8 @@ void forward_poll(struct server *server);
  * - REQUEST_UNKNOWN if it was sent but not confirmed.
  * - REQUEST_STOPPING if it was never sent.
  *
- * A read fails with REQUEST_UNKNOWN or REQUEST_STOPPING. */
+ * A read always fails. Its outcome is REQUEST_UNKNOWN or REQUEST_STOPPING, and
+ * the difference does not matter, because reads change nothing. */
 void forward_stop(struct server *server);
 /* Handles a forwarded request, or a reply to one, from another member. `bytes`
  * is borrowed for the duration of the call. */

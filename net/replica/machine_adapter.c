@@ -17,9 +17,9 @@
 #include "raft/storage/crc32c.h"
 
 enum {
-    /* The format version, stored in the first byte of every command and
-     * snapshot. raftd's key-value store uses lower numbers, so the two formats
-     * cannot be confused. */
+    /* The first byte of every command and snapshot that this file writes: its
+     * format version. raftd's key-value store uses versions below 128, so its
+     * data cannot be mistaken for ours. */
     VERSION = 0x81,
     /* Offset of the application's payload in a command. The version byte and a
      * timestamp come before it. */

@@ -29,9 +29,9 @@ static bool have_we_moved(const struct server *server,
     struct net_peer_stats peer;
 
     for (size_t i = 0; net_peer_at(server->net, i, &peer); i++) {
-        /* Comparing address strings is not enough, because a host name and an
-         * IP address can mean the same server. We have not moved if dialing the
-         * listed address reached this server. */
+        /* The configuration may list a host name for us while we advertise an
+         * IP address, so different strings prove nothing. Report a move only if
+         * connecting to the listed address did not lead back to us. */
         if (strcmp(peer.address, self->address) == 0 &&
             peer.responder_id != self->id) {
             return !endpoint_equal(self->address, server->raft_advertise);
@@ -95,8 +95,9 @@ static bool resolve_conflicts(const struct raft_config *config,
 {
     size_t moved, reverted;
 
-    /* Restoring a member's old address can create another duplicate, so repeat
-     * until nothing changes. */
+    /* Undoing one address change can cause a new conflict. If S1 goes back to
+     * its old address, S2 can no longer move there. So repeat until nothing
+     * changes. */
     do {
         moved = reverted = 0;
         for (size_t i = 0; i < wanted->member_count; i++) {
