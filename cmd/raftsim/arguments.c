@@ -279,8 +279,9 @@ enum options_result arguments_parse(int argc, char **argv,
     }
     if (cluster_plugin != NULL && arguments->file_count == 0) {
         arguments->random = true;
-        /* Without --seeds, run seeds 1 to 300, by default in one process. Every
-         * run then reports the same failing seed first. */
+        /* If the user chose no seeds, test seeds 1 to 300. Prefer a single
+         * process, which tests them in order and so always reports the lowest
+         * failing seed. */
         if (!given.seeds) {
             arguments->seeds = "1..300";
             arguments->jobs = given.jobs ? arguments->jobs : 1;

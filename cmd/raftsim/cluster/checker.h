@@ -6,9 +6,10 @@
  * history. It examines only what a step changed, so long logs do not slow it
  * down. A checker is not thread-safe.
  *
- * Each property below has a tag that appears in error messages. The tag starts
- * with the figure or section of the paper.
+ * Error messages name a property by the tag in the left column. For example,
+ * "Fig3:ES" stands for Election Safety in Figure 3 of the paper.
  *
+ * The five properties of Figure 3:
  *   Fig3:ES    Election Safety: at most one leader per term.
  *   Fig3:LAO   Leader Append-Only: a leader never deletes its own entries.
  *   Fig3:LM    Log Matching: logs that have an entry with the same index and
@@ -18,15 +19,17 @@
  *   Fig3:SMS   State Machine Safety: all servers apply the same entries, once
  *              each and in order.
  *
+ * Durability (Figure 2):
  *   Fig2:PS    A message is sent only after the state it depends on is durable.
- *   Fig2:LDR   A leader's match_index and commit_index are backed by entries
- *              that really are on the servers' disks.
+ *   Fig2:LDR   A leader's match_index and commit_index count only entries that
+ *              really are on the servers' disks.
  *
+ * Membership, snapshots and reads (sections 6 to 8):
  *   Sec6:MB.1  A server uses the latest configuration in its log.
  *   Sec7       A snapshot covers only committed entries, and holds the
  *              configuration as of its last entry. It covers at least as many
- *              entries as the server's previous snapshot. Installing it
- *              reproduces the state that it captured.
+ *              entries as the server's previous snapshot. A server that
+ *              installs it gets the same state as the server that took it.
  *   Sec8       Reads are linearizable.
  *
  * In addition, terms, commit_index and last_applied must never decrease. */
@@ -46,11 +49,13 @@ struct checker *checker_create(void);
 /* Frees the checker. Does nothing if `checker` is NULL. */
 void checker_destroy(struct checker *checker);
 
-/* Makes the checker report only the properties whose names start with
- * `properties`, such as "Fig3:". The default, "", selects all. The string must
+/* Limits which safety violations the checker reports.
+ *
+ * `properties` is a prefix of the tags to report: "Fig3:" selects the
+ * properties of Figure 3, and the default, "", selects all. The string must
  * outlive the checker.
  *
- * If `allow_votes` is true, voting twice in one term is not reported. */
+ * `allow_votes` turns off the check that a server votes only once per term. */
 void checker_select_properties(struct checker *checker, const char *properties,
                                bool allow_votes);
 

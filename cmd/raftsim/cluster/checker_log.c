@@ -167,10 +167,8 @@ static bool on_majority(const struct checker *checker,
     return holder_count > voter_count / 2;
 }
 
-/* This check counts majorities in the latest committed configuration.
- *
- * If that is C_old,new, only the servers in C_new are counted. The leader may
- * already have moved on to C_new, and committed entries without C_old. */
+/* Finds the first acknowledged entry that is no longer on a majority of
+ * disks. */
 raft_index checker_lost_index(const struct checker *checker)
 {
     const struct raft_config *config = &checker->committed_config;
@@ -178,6 +176,8 @@ raft_index checker_lost_index(const struct checker *checker)
     for (raft_index index = 1;
          config->member_count > 0 && index <= checker->acknowledged_index;
          index++) {
+        /* Once C_old,new is committed, require a majority of C_new only. The
+         * leader may already be using C_new, and no longer need C_old. */
         if (index > checker->committed_count ||
             !on_majority(checker, config, config->is_joint, index,
                          checker->committed[index - 1].term)) {

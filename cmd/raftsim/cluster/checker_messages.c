@@ -91,9 +91,9 @@ const char *checker_missing_on_disk(const struct sim_disk *disk,
         return "the state that the message depends on";
     }
     if (disk->current_term > m->term) {
-        /* The disk is already in a newer term than the message, so the vote or
-         * entries may have been overwritten. We cannot tell whether they were
-         * saved, so report nothing. */
+        /* The message is from an older term than the one saved on disk. Any
+         * vote or entries that it promises may have been overwritten since
+         * then, so they cannot be checked. */
         return NULL;
     }
     if ((is_reply(m) || vote != RAFT_NO_SERVER) &&

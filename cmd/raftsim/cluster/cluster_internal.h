@@ -17,12 +17,13 @@ void cluster_notify(const struct cluster_server *server,
  * server's Raft code to the simulation. */
 struct raft_node_parts cluster_node_parts(struct cluster_server *server);
 
-/* Call this after a raft_node_*() call, with its result as `error`. Applies
- * committed entries and completes disk writes, except those that the simulation
- * delays on purpose.
+/* Finishes the work that a raft_node_*() call has started: disk writes, and
+ * applying committed entries. Leaves any work that the simulation delays on
+ * purpose.
  *
- * Returns `error`. If the disk failed, stops the server and returns RAFT_EDISK
- * instead. */
+ * Pass the result of the raft_node_*() call as `error`. It is returned
+ * unchanged, unless the disk fails: then the server stops, and the result is
+ * RAFT_EDISK. */
 enum raft_error cluster_finish_call(struct cluster_server *server,
                                     enum raft_error error);
 
@@ -33,9 +34,9 @@ void cluster_restore(struct cluster_server *server);
  * received from the leader. `self` is the struct cluster_server. */
 void cluster_on_install(void *self, const struct raft_snapshot *snapshot);
 
-/* Makes one pending snapshot durable, and tells the server's Raft code. If two
- * are pending, the server's own snapshot goes first, and the one from the
- * leader waits for the next call. */
+/* Publishes one snapshot: makes it durable on the server's disk, and tells the
+ * Raft code. A snapshot that the server took itself is published before one
+ * that it received from the leader. */
 enum raft_error cluster_publish_one(struct cluster_server *server);
 
 /* Stops a running server as in a crash. `torn` selects the pending writes that

@@ -93,10 +93,9 @@ static int add_write(struct sim_disk *disk, const struct sim_write *write)
     return 0;
 }
 
-/* Returns true if the test has asked for this write to fail.
- *
- * Later writes succeed again. That lets a server that wrongly ignores the error
- * keep running until it visibly violates safety. */
+/* Returns true if the test has asked for this write to fail. The disk fails
+ * only once, so a buggy server that ignores the error keeps running, and the
+ * test can observe the damage. */
 static bool consume_failure(struct sim_disk *disk)
 {
     const bool fails = disk->fails;
@@ -408,12 +407,9 @@ const struct raft_entry *sim_disk_entry(const struct sim_disk *disk,
                : NULL;
 }
 
-/* Returns true if the disk has the entry with this index and term, in its log
- * or its snapshot.
- *
- * If the snapshot covers the index, `term` is ignored, because a snapshot does
- * not record each entry's term. Do not consult the log then: it may still hold
- * entries that the snapshot replaced. */
+/* Returns true if the disk holds the given entry. An index that the snapshot
+ * covers always counts as held, even if a stale entry with another term is
+ * still in the log. */
 bool sim_disk_has(const struct sim_disk *disk, raft_index index, raft_term term)
 {
     const struct raft_entry *entry = sim_disk_entry(disk, index);

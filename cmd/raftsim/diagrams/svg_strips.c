@@ -15,18 +15,22 @@ enum {
      * servers. Each further server adds EXTRA_COLUMNS. */
     MAX_COLUMNS = 62,
     EXTRA_COLUMNS = 4,
-    /* A long diagram wraps into rows, at the places with the lowest total
-     * penalty. Leaving n columns of a row empty has a penalty of n * n. */
+    /* A long diagram wraps into rows, like a paragraph into lines. Each
+     * possible row break has a cost, and the cheapest layout wins. For scale,
+     * leaving n columns of a row empty costs n * n. */
 
-    /* The penalty for wrapping anywhere but just before a section heading. */
+    /* The cost of starting a diagram row where no section heading begins. */
     NO_MARK = 14 * 14,
-    /* The extra penalty for wrapping in the middle of a scenario event. */
+    /* The extra cost of splitting one scenario event across two rows of the
+     * diagram. */
     IN_EVENT = 12 * 12,
-    /* The penalties for wrapping in the middle of a message's arrow. */
+    /* The cost of splitting a message's arrow across two rows of the
+     * diagram. */
     ARROW = 5 * 5,
+    /* The cost of splitting an idle heartbeat's arrow across two rows. */
     HEARTBEAT_ARROW = 2 * 2,
-    /* A penalty so high that the diagram does not wrap there. It protects
-     * headings, labels and drawings of the servers' logs. */
+    /* The cost of splitting a heading, a label or a drawing of the logs across
+     * two diagram rows. It is huge, to rule out such layouts. */
     NEVER = 1000 * 1000,
     /* The width reserved for an event's text label, in columns of the time
      * axis. A label is never split across two rows of the diagram. */
@@ -40,8 +44,8 @@ static int max_of(int a, int b)
 
 /* ---- Breaks -------------------------------------------------------------- */
 
-/* Returns an array that gives, for each column of the time axis, the penalty
- * for wrapping the diagram into a new row at that column. */
+/* Returns an array that gives, for each column of the time axis, the cost of
+ * wrapping the diagram into a new row at that column. */
 static long *find_costs(const struct svg *svg, int count)
 {
     long *costs =
@@ -76,9 +80,9 @@ static long *find_costs(const struct svg *svg, int count)
     return costs;
 }
 
-/* Chooses where to wrap the diagram into rows, so that the total penalty for
- * the breaks is lowest. Returns an array `breaks`: a row that ends at column
- * `end` should start at column breaks[end]. */
+/* Chooses the best columns at which to wrap the diagram into rows. Returns an
+ * array that maps a row's end to its start. For example, breaks[90] == 40 means
+ * that a row ending at column 90 should start at column 40. */
 static int *find_breaks(const struct svg *svg, int count)
 {
     const int servers = (int)svg->server_count;

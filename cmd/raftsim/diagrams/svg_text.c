@@ -99,7 +99,8 @@ static bool put_lines(const struct svg *svg, struct lines *lines,
 enum {
     /* A label shows at most this many client results. */
     MAX_RESULTS = 3,
-    /* Only a result longer than this many bytes may wrap onto several lines. */
+    /* A label shows the replies that clients received. A reply of up to this
+     * many bytes must stay on one line. */
     SHORT_RESULT = 32,
     /* Each text in a label is cut off after this many bytes. */
     MAX_BYTES = 400

@@ -124,9 +124,9 @@ static void print_timeout(const struct trace *trace,
     if (event->sent_count > 0 || to->role != RAFT_FOLLOWER) {
         fprintf(trace->out, "timeout  S%zu", event->server_index + 1);
     } else {
-        /* This server starts no election, for example because it cannot vote.
-         * The `timeout` command would fail, so advance the clock past the
-         * timeout instead. */
+        /* The server's timer expired, but it started no election (perhaps it is
+         * not a voter). In a scenario file, `timeout` must start an election,
+         * so print `tick` instead. */
         fprintf(trace->out, "tick     S%zu %u at-once", event->server_index + 1,
                 explore_settings(trace->search->model, 1).election_ticks_max);
     }

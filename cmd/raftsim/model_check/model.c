@@ -3,9 +3,9 @@
  * model.c - the list of models that the model checker searches. A model is a
  * small cluster with a limit on the number of events of each kind.
  *
- * Keep some models that allow two or more log entries. Certain bugs need that
- * many, such as a crash that saves only part of an append. So do bugs in log
- * truncation and in the size limit of AppendEntries. */
+ * Some models must allow two or more log entries. With only one, the search
+ * would miss bugs in partly saved appends, in log truncation, and in the size
+ * limit of AppendEntries. */
 #include "cmd/raftsim/model_check/model.h"
 
 #include <string.h>

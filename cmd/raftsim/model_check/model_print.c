@@ -56,9 +56,9 @@ void explore_print_bounds(const struct explore_model *model, FILE *out)
     fields_print_options(out, &others, ",");
 }
 
-/* The snapshot chunk size for replaying a counterexample that needs two chunks.
- * Snapshots in a replay are 61 to 120 bytes long, so this size splits each in
- * two. */
+/* A chunk size that makes the simulator send each snapshot in exactly two
+ * chunks. It is used to replay bugs that the model checker found, where
+ * snapshots are 61 to 120 bytes long. */
 enum { PLAYER_CHUNK_BYTES = 60 };
 
 void explore_print_options(const struct explore_model *model, FILE *out)

@@ -127,13 +127,8 @@ static struct raft_config in_force(const struct state_tables *tables,
 }
 
 /* Returns true if entry `i` of `log` is on a quorum of disks. The leader may
- * commit entries and change its configuration in a single step, so two
- * configurations can apply.
- *
- * Suppose that the old configuration is in entry 5. The leader had to commit
- * entry 5 before changing it, so entries 1 to 5 need the old quorum. Later
- * entries may have been committed before or after the change, so either quorum
- * will do. */
+ * have just changed its configuration, so this considers both the old and the
+ * new configuration. */
 bool safety_is_on_quorum(const struct state_tables *tables,
                          const struct explore_server_change *change,
                          const struct explore_log *log, size_t i)
@@ -149,6 +144,9 @@ bool safety_is_on_quorum(const struct state_tables *tables,
     const struct raft_config before = in_force(tables, &was_log);
     const struct raft_config now = in_force(tables, &is_log);
 
+    /* Suppose that the old configuration is in entry 5. A leader cannot start
+     * another change until entry 5 is committed, so entries 1 to 5 need the old
+     * quorum. For later entries, either quorum will do. */
     return agree(tables, change->servers, &before, log, i) ||
            (i >= latest(&was_log) &&
             agree(tables, change->servers, &now, log, i));
@@ -198,9 +196,8 @@ void safety_check_new_leader(const struct state_tables *tables,
     history->leader_logs[is->term] = (uint16_t)(is->log + 1);
 }
 
-/* Checks an entry that no server has committed before. The entry must be on a
- * quorum of disks, and in the log of every leader of a later term (Leader
- * Completeness). */
+/* Checks an entry at the moment when it is first committed. The entry must be
+ * on a quorum of disks, and must satisfy Leader Completeness. */
 static void check_first_commit(const struct state_tables *tables,
                                const struct explore_server_change *change,
                                struct safety_history *history,
@@ -216,8 +213,9 @@ static void check_first_commit(const struct state_tables *tables,
                  "not on a majority of disks",
                  change->server_index + 1, i + 1);
     }
-    /* Leaders of later terms may already exist, because an old leader can still
-     * commit an entry when delayed replies reach it. */
+    /* Check Leader Completeness. Late replies can let the leader of term 2
+     * commit an entry after term 3 has elected a leader. That newer leader must
+     * already have the entry. */
     for (unsigned term = in_term + 1u; term <= EXPLORE_MAX_TERMS; term++) {
         struct explore_log leader;
 

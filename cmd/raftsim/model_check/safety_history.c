@@ -124,17 +124,17 @@ static uint32_t clear(struct safety_histories *histories, uint32_t number,
             history.leaders[term] = 0;
         }
         if (term <= lowest) {
-            /* Forget the log of this term's leader. It was kept to check that
-             * it contains the entries committed in earlier terms. Those terms
-             * are over on every server, so they can commit nothing more. */
+            /* Forget the log that the leader of `term` had. Leader Completeness
+             * needs it only while an earlier term can still commit entries, and
+             * every server has left those terms. */
             history.leader_logs[term] = 0;
         }
     }
     for (size_t i = 0; i < EXPLORE_MAX_LOG; i++) {
         if (history.commit_terms[i] < lowest) {
-            /* Every future leader must have this entry, so it no longer matters
-             * in which term it was committed. Erase the term, so that states
-             * that differ only in it are searched once. */
+            /* All servers are past the term in which this entry was committed,
+             * so the exact term no longer matters. Erasing it makes more
+             * cluster states identical, which shortens the search. */
             history.commit_terms[i] = 0;
         }
     }

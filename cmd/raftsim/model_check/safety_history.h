@@ -17,16 +17,16 @@ struct safety_history {
     /* The id of each term's leader, used to detect a second leader. 0 means
      * that the term had no leader, or is too old to matter. */
     uint8_t leaders[EXPLORE_MAX_TERMS + 1];
-    /* The term in which each log entry was committed. Leaders of later terms
-     * must have the entry. For a committed entry, 0 means that every future
-     * leader must have it. */
+    /* The term in which each log entry was committed, for checking Leader
+     * Completeness. The value is reset to 0 once all servers have reached later
+     * terms. */
     uint8_t commit_terms[EXPLORE_MAX_LOG];
-    /* The log that each term's leader had when elected, or 0 if not recorded.
-     * To get the entries, subtract 1 and pass the result to
-     * state_tables_log(). */
+    /* The log that each term's leader had when elected. Logs are kept in the
+     * table state_tables.logs, so this holds the log's index in that table plus
+     * 1, or 0 for none. */
     uint16_t leader_logs[EXPLORE_MAX_TERMS + 1];
-    /* Identifies the entries committed so far. To get the entries, pass this
-     * number to state_tables_log(). */
+    /* The list of entries committed so far, given as an index into the table of
+     * lists in state_tables.logs. */
     uint16_t committed;
 };
 
@@ -34,16 +34,18 @@ struct safety_histories {
     struct intern bytes;
     uint64_t (*hashes)[EXPLORE_PERMUTATIONS];
     size_t hash_capacity;
-    /* A cache for clear() in safety_history.c, indexed by that function's
-     * arguments. An element is 0 if not computed yet, and otherwise the return
-     * value plus 1. */
+    /* Caches the result of erasing old terms from a history. For each history
+     * and cutoff term, it holds the resulting history's id plus 1, or 0 if not
+     * computed yet. */
     uint32_t *cleared;
     size_t cleared_capacity;
 };
 
 /* One step of the model checker, in which one server changed state. */
 struct explore_server_change {
-    /* Every server's new state, as indexes into state_tables.servers. */
+    /* The state of each server after the model checker's step. Each element is
+     * an index into state_tables.servers, the table of all server states seen
+     * so far. */
     const uint32_t *servers;
     /* Which server changed state, as a position in `servers`. */
     size_t server_index;
@@ -51,9 +53,9 @@ struct explore_server_change {
     uint32_t was;
 };
 
-/* Stores the initial record of leaders and commits in `histories`, and returns
- * the id under which it is stored. Pass NULL as initial_history for an empty
- * record; only tests pass anything else. */
+/* Adds the history with which the search starts to `histories`, and returns its
+ * id. A history lists past elections and commits. `initial_history` is NULL (an
+ * empty history) except in tests. */
 uint32_t safety_history_initial(struct safety_histories *histories,
                                 struct state_tables *tables,
                                 const struct safety_history *initial_history);
@@ -67,9 +69,8 @@ size_t safety_history_memory(const struct safety_histories *histories);
 /* Checks the safety properties after one server has changed state, and
  * describes any failure in `violation`.
  *
- * `histories` stores records of past leaders and commits, each under an id.
- * `number` is the id of the record before the change. Returns the id of the
- * record after it. */
+ * Also updates the history of elections and commits. Takes the old history's id
+ * in `number`, and returns the new history's id. */
 uint32_t safety_history_after(struct safety_histories *histories,
                               struct state_tables *tables, uint32_t number,
                               const struct explore_server_change *change,

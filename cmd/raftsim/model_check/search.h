@@ -49,19 +49,20 @@ enum explore_event_type {
 struct explore_event {
     enum explore_event_type type;
     size_t server_index; /* for EXPLORE_AT_SERVER: the server that acts */
-    /* The details of the event. For an event that concerns a message, this is
-     * an index into state_tables.messages. For any other event, such as a
-     * timeout, it is a value built by EXPLORE_EVENT(). */
+    /* Which message is delivered, dropped or duplicated, as an index into
+     * state_tables.messages. If the event is not about a message (a timeout,
+     * for example), this is its type and argument, packed by
+     * EXPLORE_EVENT(). */
     uint32_t event;
-    /* The acting server's new state, as an index into state_tables.servers.
-     * Used only if `type` is EXPLORE_AT_SERVER. */
+    /* If a server handles this event, the server's state afterwards, as an
+     * index into state_tables.servers. Otherwise unused. */
     uint32_t to;
     size_t sent_count;
     /* The messages that the server sends, as indexes into
      * state_tables.messages. */
     const uint16_t *sent;
-    /* A full network loses some of the messages that the server sends. Bit i of
-     * this mask is set if the i-th message was not lost. */
+    /* Bit i is set if message sent[i] entered the network. The network holds a
+     * limited number of messages, and loses those that do not fit. */
     uint32_t kept;
 };
 

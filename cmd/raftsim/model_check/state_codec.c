@@ -237,9 +237,9 @@ static void disk_fields(struct image *im, struct sim_disk *disk)
 
 /* ---- Servers ------------------------------------------------------------- */
 
-/* Fills `order` with the positions of the queued outgoing messages, sorted by
- * receiver. Equivalent queues then get the same encoding. The sort must be
- * stable, because the order of messages to one receiver affects behavior. */
+/* Fills `order` with the indexes of the queued messages, sorted by receiver.
+ * The model checker then treats the queues [to S2, to S3] and [to S3, to S2] as
+ * the same state. Messages to the same receiver must keep their order. */
 static void order_held(const struct image *im, const struct raft_held *held,
                        size_t order[STATE_CODEC_MAX_HELD])
 {

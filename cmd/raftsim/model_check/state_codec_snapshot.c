@@ -13,8 +13,9 @@
 
 /* ---- Snapshot contents --------------------------------------------------- */
 
-/* A snapshot has two halves, so that it can be sent in two chunks. The first
- * half holds the entries' terms, and the second half their contents. */
+/* In the model checker, a snapshot is just the list of applied entries. Their
+ * terms go in its first half and their contents in its second half, so that it
+ * can be sent as two chunks. */
 uint8_t *state_codec_take_snapshot(const struct explore_log *state,
                                    struct raft_snapshot *meta)
 {
@@ -23,8 +24,8 @@ uint8_t *state_codec_take_snapshot(const struct explore_log *state,
 
     bytes[0] = (uint8_t)meta->config.index;
     memcpy(bytes + 1, state->terms, EXPLORE_MAX_LOG);
-    /* Store the configuration only if it came from a log entry. Otherwise the
-     * membership is fixed, and every server already knows it. */
+    /* A configuration with index 0 is the initial one. Every server knows it
+     * already, so the snapshot need not store it. */
     if (meta->config.index > 0) {
         second[0] = state_codec_encode_config(&meta->config, NULL);
     }

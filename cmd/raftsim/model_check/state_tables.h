@@ -40,17 +40,17 @@ struct explore_server {
     uint8_t disk_term;
     uint8_t role; /* an enum raft_role, or EXPLORE_DOWN */
     uint8_t write_count;
-    /* The number of entries in the append that the disk will complete next. A
-     * crash may save only some of them. 0 if the next write is not an
-     * append. */
+    /* If the oldest pending disk write appends log entries, this is their
+     * count; otherwise 0. A crash can tear that write, so that only some of the
+     * entries reach the disk. */
     uint8_t torn_entries;
-    /* How many writes of the hard state (currentTerm and votedFor) are pending.
-     * A crash may save any number of them, from none to all. */
+    /* The number of pending disk writes of currentTerm and votedFor. If the
+     * server crashes, any number of these writes may survive. */
     uint8_t torn_states;
     /* True if entries were applied since the last snapshot. */
     bool can_snapshot;
-    /* True if the server has a complete snapshot that is not durable yet.
-     * Publishing the snapshot makes it durable. */
+    /* True if a complete snapshot is waiting to be published, that is, made
+     * durable on the server's own disk. */
     bool can_publish;
 };
 
@@ -103,8 +103,9 @@ struct state_tables {
     struct intern transition_keys;
     struct explore_transition *transitions;
     size_t transition_capacity;
-    /* Lists of outgoing messages, stored back to back, one list for each
-     * element of `transitions`. Each message is an index into `messages`. */
+    /* The messages that servers send in response to events, as indexes into
+     * `messages`. Each cached event result (struct explore_transition) owns one
+     * slice of this array. */
     uint16_t *sent;
     size_t sent_count;
     size_t sent_capacity;

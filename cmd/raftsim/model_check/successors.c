@@ -47,11 +47,11 @@ static size_t bit_count(uint32_t bits)
     return count;
 }
 
-/* Adds the messages that a server has just sent to the network, and visits the
- * resulting state.
+/* Puts a server's outgoing messages in flight, and passes the resulting cluster
+ * state to the search.
  *
- * If the network has no room for them all, some are lost. Every choice of lost
- * messages is then visited as a separate state. */
+ * The network has limited room. If only two of three messages fit, each choice
+ * of two gives a separate state. */
 static bool send_all_ways(const struct visit *visit,
                           struct explore_event *event,
                           const struct explore_state *next)
@@ -180,8 +180,8 @@ static bool heartbeat(const struct visit *visit, size_t server_index)
 
 /* Generates a successor state for every way in which the server can crash.
  *
- * Only the oldest pending disk write is cut short here. A crash during a later
- * write is tried in another state, where the earlier writes have completed. */
+ * Only the oldest pending disk write can end up half done. That misses nothing,
+ * because each later write becomes the oldest as the search continues. */
 static bool crash(const struct visit *visit, size_t server_index)
 {
     const struct explore_server server =

@@ -75,9 +75,9 @@ static struct sim_put next_command(struct chaos *chaos,
 /* Makes the client retry after an attempt to write has definitely failed. */
 static void try_again(struct chaos *chaos, struct chaos_client *client)
 {
-    /* Tell the linearizability checker that no read may return the failed
-     * value. A client with a session is exempt: it resends the same value, so
-     * an earlier attempt may have stored it. */
+    /* Tell the linearizability checker that this value was never stored. That
+     * is not certain for a client with a session: its retries all carry the
+     * same value, and an earlier try may have succeeded. */
     if (session_of(chaos, client) == 0) {
         history_write_rejected(chaos->history, client->operation);
     }
@@ -211,9 +211,9 @@ static void answer(struct chaos *chaos, struct chaos_client *client,
     }
 }
 
-/* Gives the client its result if the server applied the write during the call
- * that submitted it. chaos_on_event() misses that case, because the write's log
- * index is known only after the call returns. */
+/* Answers the client now if its newly submitted write has already been applied.
+ * The client did not know the write's log index yet, so it missed the
+ * notification. */
 static void check_already_applied(struct chaos *chaos,
                                   struct chaos_client *client)
 {
@@ -246,8 +246,8 @@ void chaos_on_event(void *self, const struct sim_event *event)
     struct chaos *chaos = self;
 
     if (event->what == SIM_SENT || event->what == SIM_STEPPED) {
-        /* A sent message or a Raft step tells the clients nothing about the
-         * outcome of their writes. */
+        /* Ignore the events "a message was sent" and "a server handled an
+         * input". Neither decides the outcome of a client's write. */
         return;
     }
     if (event->what == SIM_INSTALLED) {

@@ -99,8 +99,9 @@ void chaos_repair(struct chaos *chaos, size_t server_index)
     struct chaos_server *server = &chaos->servers[server_index];
 
     if (chaos->driver.cluster->servers[server_index].disk.fails) {
-        /* A disk failure is still scheduled for this server. Cancel it by
-         * crashing the server, which is restarted below. */
+        /* The simulated disk is set to fail its next write, which would stop
+         * the repaired server later. A simulated crash clears that setting. The
+         * server is restarted below. */
         driver_crash(&chaos->driver, server_index, NULL);
     }
     driver_disk_immediate(&chaos->driver, server_index);

@@ -76,7 +76,7 @@ static bool take_snapshot(struct chaos *chaos, size_t server_index)
     return true;
 }
 
-/* ---- Faults that deliver a snapshot ahead of earlier entries ------------- */
+/* ---- Functions that test a snapshot overtaking AppendEntries ------------- */
 
 /* Starts a sequence of faults that makes a follower install a snapshot of
  * entries that it already has (Figure 13, rule 6):
@@ -145,7 +145,7 @@ static bool step_snapshot_race(struct chaos *chaos)
     return true;
 }
 
-/* ---- Faults that partition a leader during a membership change ----------- */
+/* ---- Functions that test snapshots replacing stale configurations -------- */
 
 /* Tests that installing a snapshot discards a stale configuration (Figure 13,
  * rules 7 and 8). The leader appends a configuration entry, and is partitioned
@@ -238,15 +238,14 @@ static bool step_late_transfer(struct chaos *chaos)
     return true;
 }
 
-/* ---- Faults that send reads to a deposed leader -------------------------- */
+/* ---- Functions that test reads from a deposed leader --------------------- */
 
-/* Starts a sequence of faults that tempts a deposed leader to serve stale
- * reads. Late replies from followers must not convince it that it still leads.
- *
- * The steps are:
- * 1. Delay the messages to the leader, and cut its outgoing links.
+/* Starts a test that a deposed leader serves no stale reads:
+ * 1. Isolate the leader, and hold back the replies that are on their way to it.
  * 2. Wait for a new leader to commit a write.
- * 3. Send the old leader a read, the delayed replies, and another read. */
+ * 3. Read from the old leader, whose lease must have expired.
+ * 4. Deliver the held replies, which must not renew the lease, and read
+ *    again. */
 static void start_lease(struct chaos *chaos, size_t leader)
 {
     raft_index index;
@@ -269,9 +268,9 @@ static void mute_leader(struct chaos *chaos)
                        MAX_ELECTION_TIMEOUTS *
                            chaos->settings.election_ticks_max);
     if (sim_random_chance(&chaos->random, 500) && chaos_is_up(chaos, other)) {
-        /* A restarted follower forgets that it recently heard from the leader.
-         * Test that it still cannot be elected while the old leader is serving
-         * reads on its own. */
+        /* A leader's lease relies on followers not voting soon after they hear
+         * from it. Restart a follower, to test that it keeps this promise even
+         * after losing its memory. */
         chaos_crash(chaos, other);
         chaos_restart(chaos, other);
     }

@@ -188,9 +188,9 @@ static bool writes_config(const struct cluster_server *server)
     return false;
 }
 
-/* Crashes a server that is receiving a snapshot or writing a configuration
- * entry, or else the server at server_index. Purely random crashes would rarely
- * hit those brief moments. */
+/* Crashes one server. Prefers a server that is receiving a snapshot or writing
+ * a configuration entry, because random crashes would rarely hit those moments.
+ * If there is none, crashes the server at server_index. */
 static void crash_some_server(struct chaos *chaos, size_t server_index)
 {
     const struct cluster_server *servers = chaos->driver.cluster->servers;
@@ -199,8 +199,8 @@ static void crash_some_server(struct chaos *chaos, size_t server_index)
         if (servers[i].node != NULL && (is_receiving_snapshot(&servers[i]) ||
                                         writes_config(&servers[i]))) {
             chaos_crash(chaos, i);
-            /* Usually restart at once, to test how the restarted server handles
-             * snapshot chunks that are still in flight. */
+            /* In 80% of cases, restart the crashed server immediately. It may
+             * then receive snapshot chunks that were sent before the crash. */
             if (sim_random_chance(&chaos->random, 800)) {
                 chaos_restart(chaos, i);
             }

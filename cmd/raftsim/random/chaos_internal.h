@@ -54,8 +54,9 @@ struct chaos_read {
     uint64_t read_id;
     enum raft_read_level level;
     unsigned key;
-    /* The highest log index that clients had seen when this read began. The
-     * server must apply that index before it answers, or the read is stale. */
+    /* When this read was issued, the index of the newest entry whose effect any
+     * client had seen. The read is stale if the server answers before applying
+     * that entry. */
     raft_index issued;
     /* The number by which the linearizability checker knows this read. */
     size_t operation;
@@ -80,17 +81,17 @@ struct chaos_profile {
     bool manual_disks;
     bool manual_apply;
     bool clocks_differ;
-    /* True if the run includes network partitions. Some runs have none, because
-     * a partition usually drops long-delayed messages before they can
-     * arrive. */
+    /* True if the run includes network partitions. Some runs omit them in order
+     * to test messages that arrive very late, which a partition would usually
+     * drop. */
     bool cuts;
     bool bootstrap_on_first_only;
     /* If true, successive membership changes resize the cluster to 1, 3, 5 and
      * 2 members, and then repeat. If false, they choose random members. */
     bool vary_cluster_size;
-    /* True if this run tries to provoke stale reads from a leader that relies
-     * on a lease. Some servers then get short election timeouts, and others
-     * long ones. */
+    /* True if this run stresses leader leases, which let a leader serve reads
+     * without contacting its followers. Servers get very different election
+     * timeouts, so that an election could start before a lease expires. */
     bool leases;
 };
 
@@ -124,8 +125,8 @@ struct chaos_fault_script {
     /* The index of a second server that the test targets, such as the follower
      * that receives a snapshot or takes over as leader. */
     size_t other;
-    /* A log index to wait for. After the old leader is cut off, the test
-     * continues once a new leader has applied its log this far. */
+    /* Used by the fault scripts that isolate the leader. They wait until a new
+     * leader has applied the entry at this log index. */
     raft_index index;
     bool leader_is_muted; /* True once the leader's outgoing links are cut. */
     /* True once the leader has been made to take a snapshot, which it will send

@@ -45,9 +45,10 @@ static struct raft_options draw_options(struct sim_random *random)
         options.lease = options.stickiness && coin(random);
         draw_limits(random, &options);
         if (!options.no_op) {
-            /* New leaders append no no-op entry in this run, so they need a
-             * client write to commit older entries. A limit on uncommitted
-             * bytes could reject that write forever, so remove the limit. */
+            /* Remove the limit on uncommitted bytes, which could deadlock this
+             * run. Without a no-op entry, a new leader needs a client write to
+             * commit older entries. If those entries fill the limit, every
+             * write is rejected. */
             options.max_uncommitted_bytes = 0;
         }
         return options;
@@ -120,8 +121,9 @@ static void draw_leases(struct chaos *chaos)
 {
     struct cluster_settings *s = &chaos->settings;
 
-    /* Use a separate random generator for leases. Extra draws from the main one
-     * would change the runs whose seeds docs/mutants.md cites. */
+    /* The random choices for lease tests have their own generator. Using the
+     * main one would change what every seed does, and docs/mutants.md relies on
+     * specific seeds. */
     chaos->lease_random.state = ~chaos->plan->seed;
     s->options.max_promise_ticks = 0;
     chaos->profile.leases =

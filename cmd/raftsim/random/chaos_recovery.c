@@ -385,8 +385,9 @@ static void try_slow_disks(struct chaos *chaos, driver_server_set all)
     const int leader = chaos_leader(chaos, all);
     const driver_server_set others = leader < 0 ? 0 : all & ~(1u << leader);
 
-    /* Runs that test leader leases cannot use slow disks: some of their
-     * election timeouts are far shorter than the disk delays. */
+    /* If profile.leases is set, some servers have very short election timeouts.
+     * The slow disks that this test sets up would make those servers time out
+     * again and again. */
     if (!chaos->settings.options.pre_vote || chaos->profile.leases ||
         !chaos_is_quorum(chaos, others)) {
         /* Skip the test, because even correct Raft might fail to elect a leader

@@ -77,9 +77,9 @@ unsigned chaos_count_missing(const struct chaos_totals *totals, FILE *out)
         const struct raft_rule_count *count = &totals->cluster.rules[i];
 
         if (i == LE_1) {
-            /* Do not report rule LE_1 as untested. It applies only after a
-             * follower's disk loses acknowledged entries, and random runs never
-             * inject that fault. */
+            /* Leave this rule out of the list of rules that never ran. It
+             * handles a follower whose disk lost acknowledged entries, and
+             * random runs never cause that fault. */
             continue;
         }
         missing += report_if_missing(count->taken, text->place, " taken", out);

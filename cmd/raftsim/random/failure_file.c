@@ -87,9 +87,9 @@ static void write_shrunk(FILE *out, const struct shrink *shrink)
             shrink_property(shrink));
     shrink_write(shrink, out);
     if (cluster_plugin != NULL) {
-        /* This run tested a user's own state machine, so the failure may not
-         * recur when the scenario is replayed without it. Add the failure
-         * message to the scenario as text. */
+        /* The failure involves the user's own state machine, which plain
+         * raftsim cannot replay. Add a `say` line, so that the scenario at
+         * least displays the error message. */
         fprintf(out,
                 "say When this scenario was recorded, the test of your state "
                 "machine reported: %s\n",

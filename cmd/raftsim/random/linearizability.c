@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT
  *
  * linearizability.c - checks a history of reads and writes for linearizability,
- * one key at a time. No value may be written twice.
+ * one key at a time. The caller must give every write a unique value.
  *
  * The check works out when the key must have held each value. It fails if the
  * key would have to hold two values at once, or if a read returned a value not
@@ -112,13 +112,17 @@ size_t history_completed_count(const struct history *history)
 
 /* ---- Functions that work out when a key held each value ------------------ */
 
-/* A zone is a time interval during which a key must have held `value`, at least
- * for an instant. Its bounds come from the operations that wrote or read the
- * value. */
+/* A zone is a time interval that shows when a key held one value. It is
+ * computed from the write that stored the value and the reads that returned
+ * it. */
 struct zone {
     uint64_t value;
-    uint64_t first_end;  /* earliest end of a write or read of the value */
-    uint64_t last_begin; /* latest start of a write or read of the value */
+    /* The earliest time at which an operation that wrote or read `value`
+     * finished. */
+    uint64_t first_end;
+    /* The latest time at which an operation that wrote or read `value`
+     * started. */
+    uint64_t last_begin;
 };
 
 static int compare(uint64_t a, uint64_t b)
@@ -202,9 +206,11 @@ static struct zone zone_of(const struct history_operation *write,
 
 /* ---- Conflicting zones --------------------------------------------------- */
 
-/* Returns true if the key must have held the value for the whole interval. For
- * example, a write ended at time 3, and a read that began at time 8 still saw
- * its value. */
+/* Returns true if the key must have held the zone's value throughout the zone.
+ * Suppose that a write of x=1 ends at time 3, and a read that starts at time 8
+ * returns 1. Then x was 1 from time 3 to 8, which is called a forward zone.
+ *
+ * In any other zone, the key needs to hold the value for only an instant. */
 static bool is_forward(const struct zone *zone)
 {
     return zone->first_end < zone->last_begin;
@@ -225,9 +231,9 @@ static int by_left(const void *left, const void *right)
     return compare(left_of(left), left_of(right));
 }
 
-/* Looks for two time intervals in `zones` that would force a key to hold two
- * values at once. Returns one and stores the other in *other, or returns NULL
- * if there is no conflict. */
+/* Looks for two zones (time intervals) that contradict each other, such as "x
+ * was 1 from time 3 to 8" and "x was 2 from time 5 to 9". Returns one of them
+ * and stores the second in *other. Returns NULL if there is no such pair. */
 static const struct zone *find_conflict(struct zone *zones, size_t count,
                                         const struct zone **other)
 {
@@ -239,16 +245,16 @@ static const struct zone *find_conflict(struct zone *zones, size_t count,
         const uint64_t reached =
             is_forward(zone) ? left_of(zone) : right_of(zone);
 
-        /* The key held one value throughout the interval `last`. Another
-         * interval conflicts if it needs any of that time for a different
-         * value. */
+        /* The key held last->value until time right_of(last). If it must have
+         * held zone->value before that time, it held two values at once. */
         if (last != NULL && reached < right_of(last)) {
             *other = last;
             return zone;
         }
         if (is_forward(zone)) {
-            /* Only this interval can conflict with the remaining ones, because
-             * they are sorted by start time. */
+            /* Compare the remaining zones with this one. They all start later,
+             * so they cannot overlap an earlier forward zone, which ended
+             * before this one began. */
             last = zone;
         }
     }
@@ -276,10 +282,10 @@ static size_t same_value_count(const struct history_operation *operations,
     return same;
 }
 
-/* Takes the operations that wrote or read the same value, and works out when
- * the key held that value. Adds that time interval to check->zones. Returns
- * false if a read is impossible, for example because the value was never
- * written. */
+/* Works out the time interval (zone) in which a key held one value, and adds it
+ * to `check`. `operations` holds that value's write, if any, and then its
+ * reads. Returns false if a read is impossible, for example because the value
+ * was never written. */
 static bool add_zone(struct check *check,
                      const struct history_operation *operations, size_t count)
 {
@@ -306,8 +312,9 @@ static bool add_zone(struct check *check,
         }
     }
     if (write->outcome != HISTORY_REFUSED) {
-        /* A write that got no reply counts as never ending. If nobody read its
-         * value, it cannot cause a conflict. */
+        /* Include even a write that got no reply, because it may have taken
+         * effect. Its end time is infinite, so it cannot fail the check unless
+         * a read returned its value. */
         check->zones[check->zone_count++] = zone_of(write, reads, read_count);
     }
     return true;

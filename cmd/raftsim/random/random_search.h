@@ -22,14 +22,16 @@ struct random_search {
     const char *directory;
 };
 
-/* A large enough randomized test also checks its own coverage, unless --up-to
- * limits it. Every kind of fault must occur, and each condition in raft/rules.h
- * must be seen both true and false. */
+/* Thresholds for the coverage check, which fails a randomized test if some kind
+ * of fault or some branch of a Raft rule never occurred. The check is skipped
+ * for smaller tests, and for tests that leave out Raft features. */
 enum {
-    /* The fewest runs for which coverage is checked. */
+    /* A test needs at least this many runs before it is expected to exercise
+     * every fault and Raft rule. */
     RANDOM_COVERAGE_MIN_RUNS = 1000,
-    /* The fewest messages, ticks and requests per run for which coverage is
-     * checked. */
+    /* Each run needs at least this many inputs (messages, ticks and requests
+     * combined) before the test is expected to exercise every fault and Raft
+     * rule. */
     RANDOM_COVERAGE_MIN_INPUTS = 2000
 };
 

@@ -17,8 +17,9 @@
  * stores it in `property`. An example is "Fig3:ES" for Election Safety. */
 static void name_property(const char *failure, char *property)
 {
-    /* A failed assertion begins with "core: ". Its name is the whole message,
-     * without the source location. */
+    /* An assertion failure looks like "core: REASON (raft/FILE:LINE)", so keep
+     * everything before the parenthesis. For other failures, keep the text
+     * before ": ". */
     const bool is_core = strncmp(failure, "core: ", 6) == 0;
     const char *end = strstr(failure, is_core ? " (raft/" : ": ");
     const size_t length =
@@ -138,9 +139,9 @@ static void remove_kinds(struct shrink *shrink, size_t words)
             first = shrink->omitted[k] ? k : first;
             count += shrink->omitted[k] ? 1 : 0;
         }
-        /* Try to remove this group of similar events only once, when the loop
-         * reaches its first member. Skip small groups, because single events
-         * are removed later anyway. */
+        /* Try deleting all events of the same kind as event i. Skip this if an
+         * earlier event has that kind, because it was tried then. Also skip
+         * rare kinds, whose events a later pass deletes one by one. */
         if (first == i && count > 4) {
             (void)try_without_omitted(shrink);
         }
@@ -254,9 +255,9 @@ void shrink_write(const struct shrink *shrink, FILE *out)
     struct scenario_error error;
 
     for (size_t i = 0; i < shrink->best_count; i++) {
-        /* A test of a user's own state machine generates its writes while the
-         * scenario runs. Run each command here, so that the test can describe
-         * those writes in `out`. */
+        /* With a user's own state machine, the writes are generated at run time
+         * and do not appear in the scenario. Replay this event, so that the
+         * plugin prints to `out` any write that it generates. */
         if (cluster_plugin != NULL) {
             cluster_plugin->scenario_out = out;
             (void)player_step(player, &error);

@@ -82,9 +82,9 @@ static bool *find_elections(const struct shrink *shrink)
     return started_election;
 }
 
-/* Makes a failing scenario start its elections with explicit `timeout`
- * commands, instead of by letting time pass. The clock ticks before each
- * election can then be removed. */
+/* Prepares a failing scenario for shrinking. Each `tick` command that starts an
+ * election becomes a `timeout` command. That starts the election regardless of
+ * the clock, so earlier `tick` commands can be deleted. */
 void shrink_prepare(struct shrink *shrink)
 {
     const size_t count = shrink->best_count;
@@ -97,8 +97,8 @@ void shrink_prepare(struct shrink *shrink)
         }
     }
     if (!shrink_try(shrink)) {
-        /* Converting all elections at once made the failure disappear. Convert
-         * them one at a time instead. */
+        /* With all those `tick` commands changed to `timeout`, the scenario no
+         * longer fails. Try changing them one at a time. */
         for (size_t i = count; i-- > 0 && shrink->best_count == count;) {
             if (started_election[i] && shrink->events_left > 0) {
                 convert_to_timeout(edit_candidate(shrink, i));

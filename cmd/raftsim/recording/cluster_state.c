@@ -77,9 +77,9 @@ static void capture_log(struct recording *recording, struct server_state *to,
             : unchanged_prefix_length(to, before, log_only_appended, server);
 
     if (before != NULL && same == before->entry_count) {
-        /* No old entry has changed, so share the array to save memory.
-         * Appending to it is safe, because `before` keeps its own entry
-         * count. */
+        /* The log has at most grown since the previous copy (`before`), so both
+         * copies can use one array. The previous copy never reads past its own
+         * length, so it does not see appended entries. */
         to->entries = before->entries;
         to->entry_capacity = before->entry_capacity;
     } else if (before != NULL && same == to->entry_count) {
@@ -208,9 +208,9 @@ static bool is_held(const struct cluster_state *now,
            (now->links[i].from != m->from || now->links[i].to != m->to)) {
         i++;
     }
-    /* Return true if the message's link is among the faulty ones. A faulty link
-     * with a message still on it must be delaying messages rather than dropping
-     * them. */
+    /* The message is held back if its link is in the list of blocked links. A
+     * blocked link either holds or drops messages, and this message was not
+     * dropped. */
     return i < now->link_count;
 }
 

@@ -182,9 +182,9 @@ size_t narrate_event(struct recording *recording,
         arena_calloc(&recording->arena, 1, sizeof(*narration));
     const struct sim_event *sim_events = &recording->sim_events[event->first];
 
-    /* Describe client proposals first. A proposal is recorded only after the
-     * server has handled it, so its entry could otherwise seem to commit before
-     * it was proposed. */
+    /* Describe client proposals first. The recording lists each proposal after
+     * its effects, so the text could otherwise say "committed" before
+     * "proposed". */
     for (size_t i = 0; i < event->count; i++) {
         if (sim_events[i].what == SIM_PROPOSED) {
             narrate_sim_event(narration, &sim_events[i]);

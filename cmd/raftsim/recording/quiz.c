@@ -56,8 +56,8 @@ static void add_numbers(struct recording *recording, struct question *question,
     /* Vary how many choices are smaller than the correct one, so that its
      * position does not give it away. */
     const uint64_t less = 1 + question->revealed_at % 2;
-    /* Add right + 1 before the choices fill up, because it is a common
-     * mistake. */
+    /* Start with the number just above the correct answer. Students often make
+     * that mistake, so it should always be a choice. */
     uint64_t number = right + 1;
     char text[24];
 
@@ -78,8 +78,8 @@ static void add_texts(struct recording *recording, struct question *question,
         {"read", "1", "pending", "refused"},
         {"key", "none", "1", "2"},
         {"log", "none", "1", "1,1"},
-        /* The default row, which matches any other question. Those ask for a
-         * server's name, such as whom S2 voted for. */
+        /* The empty name matches all remaining questions. They ask for a
+         * server, as in "Whom did S2 vote for?". */
         {"", "none", "S1", "S2"}};
     size_t row = 0;
 
@@ -145,8 +145,9 @@ static void complete_question(struct recording *recording,
         strcpy(right, "none");
     }
     if (question->answer_count > 2) {
-        /* A question has at most four choices. Keep two of those collected so
-         * far, to leave room for the correct answer and another wrong one. */
+        /* Some choices were collected when the question was asked. Keep only
+         * two, because the limit is four and the correct answer and a similar
+         * wrong one are still to come. */
         question->answer_count = 2;
     }
     const char *const field = strchr(what, '.') + 1;

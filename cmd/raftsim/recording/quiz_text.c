@@ -58,8 +58,8 @@ static const struct {
     const char *field;
     const char *answer;
     const char *says;
-    /* The sentence that announces the solution if `answer` is correct. If NULL,
-     * the general sentence in fields[] is used. */
+    /* The sentence to show when the quiz reveals that `answer` was the correct
+     * choice. NULL selects the question's usual sentence. */
     const char *solution_text;
 } answers[] = {
     {"role", "leader", "a leader", NULL},
@@ -93,9 +93,12 @@ static bool is_field(const char *what, const char *field)
            strncmp(dot, field, strlen(field)) == 0;
 }
 
-/* Returns `text` with its placeholders filled in. A '*' is replaced by
- * `answer`. The others come from `what`: for "S1.match[S2]", '@' becomes "S1"
- * and '#' becomes "S2". */
+/* Returns `text` with its placeholders filled in. `what` names the subject of a
+ * quiz question, such as "S1.match[S2]".
+ *
+ *   '@' becomes the server before the dot, here "S1".
+ *   '#' becomes the text in brackets, here "S2".
+ *   '*' becomes `answer`. */
 static const char *fill_template(struct recording *recording, const char *text,
                                  const char *what, const char *answer)
 {

@@ -172,8 +172,8 @@ static bool is_spontaneous(const struct sim_event *step)
         const enum raft_rule rule = step->rules[i].rule;
 
         if (rule == ALL_2) {
-            /* The server compared its term with a sender's term (rule ALL_2),
-             * so it was handling a message. */
+            /* The input was a message, not a timeout or a client request: only
+             * a message makes a server compare terms (rule ALL_2). */
             return false;
         }
         if (step->rules[i].taken &&
@@ -463,8 +463,8 @@ void recording_advance(struct recording *recording, uint64_t ticks)
              * any commentary or headings after it. */
             line--;
         }
-        /* Refresh the pointer to the `run` command, because the caller may have
-         * edited the scenario and parsed it again. */
+        /* The old pointer to this scenario command may be stale. To add more
+         * ticks, the caller edits the scenario's text and parses it again. */
         last->event = line;
         recording->result =
             player_extend_run(recording->player, ticks, &recording->error);

@@ -99,9 +99,9 @@ struct recording {
     size_t sim_event_capacity;
     size_t message_capacity;
     size_t leader_change_capacity;
-    /* The latest news about the last client write: its result, or else its
-     * proposal. This is a position in sim_events, counted from 1, or 0 if there
-     * has been no write. */
+    /* The position in sim_events, counted from 1, of the latest client write's
+     * result. Until there is a result, it is the position of the write's
+     * proposal. 0 if there has been no write. */
     size_t client;
     /* The most recent scenario line that sent client writes. */
     struct scenario_event put;

@@ -246,8 +246,9 @@ static void explain_rule(const struct step_view *step_view, enum raft_rule rule,
     }
 }
 
-/* Returns true if a Raft rule made the server act, or refuse something such as
- * a vote. For the rules named below, not acting is a refusal. */
+/* Returns true if the user should see this evaluation of a Raft rule. That
+ * includes every rule whose condition was true. For a few rules, a false
+ * condition is interesting too, as when a server refuses a vote. */
 bool rule_is_worth_showing(const struct raft_rule_event *event)
 {
     const enum raft_rule rule = event->rule;

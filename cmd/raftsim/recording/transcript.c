@@ -122,9 +122,10 @@ static size_t print_wrapped(FILE *out, size_t column, const char *text)
     return column;
 }
 
-/* Returns all servers that had the same outcome for the Raft rule in
- * event_summary->rules[i]. Returns the empty set if that rule and outcome
- * already appear earlier, so that they are printed only once. */
+/* rules[i] in the summary holds a Raft rule and whether its condition was true.
+ * Returns all servers for which the summary has that same pair. If a lower
+ * index already has the pair, returns the empty set, to avoid printing it
+ * twice. */
 static server_set servers_of(const struct event_summary *event_summary,
                              size_t i)
 {

@@ -64,9 +64,9 @@ static size_t choose_next_server(const struct replay *replay,
     for (size_t s = 0; s < replay->server_count; s++) {
         uint64_t us = next[s].time_us + next[s].clock_lag_us;
 
-        /* If the event receives a message that has not been sent yet, rank it
-         * after all other events. It stays eligible, so that wrong clocks
-         * cannot stall the replay. */
+        /* Clocks differ, so a message can seem to arrive before it was sent.
+         * Give such an arrival a huge timestamp, so that the send is replayed
+         * first. If only such arrivals remain, one is still chosen. */
         for (size_t from = 0; from < replay->server_count; from++) {
             us |= replay->servers[from].id == next[s].from &&
                           next[from].time_us <= next[s].sent_us
@@ -100,11 +100,14 @@ static void merge_traces(struct replay *replay)
         if (time_us == NEVER) {
             return;
         }
-        /* Clear the flag bit to get the event's actual timestamp. */
+        /* choose_next_server() may have set the timestamp's top bit to postpone
+         * this event. Clear the bit to get the real time. */
         time_us &= ~WAITS_FOR_SENDER;
-        /* Never let the replay's time go backward. If the event seems to lie in
-         * the past, record how far its server's clock is behind. */
+        /* The servers' clocks differ, so this event's timestamp can be earlier
+         * than the previous event's. Never let the replay's time go
+         * backward. */
         now_us = time_us > now_us ? time_us : now_us;
+        /* Remember how far this server's clock lags behind the replay's. */
         next[s].clock_lag_us = now_us - next[s].time_us;
         (void)traced_server_next(t);
         replay->order = sim_grow(replay->order, ++replay->position, &capacity,
@@ -116,9 +119,9 @@ static void merge_traces(struct replay *replay)
                             before.current_term != after.current_term};
         replay->passed[s]++;
         peek_next_event(&next[s], t);
-        /* A server's last event is an artificial shutdown. Do not count
-         * shutdowns at the very end, or every replay would finish with all
-         * servers down. */
+        /* The replay invents a shutdown at the end of each server's trace. Make
+         * the replay end at the last real event, or it would always finish with
+         * all servers down. */
         if (next[s].time_us != NEVER) {
             replay->event_count = replay->position;
         }

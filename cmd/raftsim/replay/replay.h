@@ -27,8 +27,9 @@ struct trace_position {
     size_t part;
     size_t offset; /* The byte offset of the next record in its trace file. */
     size_t block_count;
-    /* A saved copy of the server's Raft state at this point of the trace, if
-     * there is one. The copy is a list of ids, each naming a block of bytes in
+    /* The server's serialized Raft state at this point of the trace, if it was
+     * saved. The bytes are split into blocks, so that saved states can share
+     * identical blocks. Each element is a block's id in
      * traced_server.images. */
     uint32_t *blocks;
 };

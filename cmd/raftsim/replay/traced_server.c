@@ -142,9 +142,9 @@ struct raft_status traced_server_status(const struct traced_server *t)
 
 size_t traced_server_peek(struct traced_server *t)
 {
-    /* Find the next record to replay. If the server is down, the record must
-     * contain a full copy of the server's state. Each trace file begins with
-     * such a copy. */
+    /* Find the next record to replay. A server that is down has no state to
+     * continue from, so skip ahead to a record with a full copy of its state.
+     * Every trace file begins with one. */
     for (; t->at.part < t->part_count; t->at.part++, t->at.offset = 0) {
         const struct trace_buffer *part = &t->parts[t->at.part];
         const size_t used = trace_decode_record(part->bytes + t->at.offset,

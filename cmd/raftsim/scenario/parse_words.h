@@ -18,9 +18,9 @@ enum { PARSE_MAX_TERMS = 64 };
 struct term_list {
     size_t count;
     raft_term terms[PARSE_MAX_TERMS];
-    /* The text that follows each term, or NULL if there is none. For "4:x=7",
-     * the term is 4 and the text is "x=7". The text is not copied, so it ends
-     * at a comma or NUL. */
+    /* The text after each term's colon, or NULL if there is none. For the list
+     * "1,4:x=7,5", words[1] points at "x=7,5" in the original string. Read only
+     * up to the next comma. */
     const char *words[PARSE_MAX_TERMS];
 };
 

@@ -54,9 +54,10 @@ static bool is_vote(const struct raft_message *message)
            message->type == RAFT_REQUEST_VOTE_RESULT;
 }
 
-/* Returns true if the message travels between the candidate and a server in
- * election->voters, in either direction. If `others` is true, tests for a
- * server outside that set instead. */
+/* Returns true if the message is between the candidate and one of its voters,
+ * in either direction. The scenario chooses these voters, as in `elect S1
+ * votes=S2`. With `others` set, looks for messages between the candidate and
+ * any other server instead. */
 static bool is_between_candidate_and_voter(const struct election *election,
                                            const struct raft_message *message,
                                            bool others)
@@ -145,9 +146,10 @@ static void exchange_heartbeats(struct player *player,
     }
 }
 
-/* Drops messages in flight to steer an election. If `votes_only` is true, drops
- * the candidate's vote requests. Otherwise drops all messages between the
- * candidate and servers outside election->voters. */
+/* Drops messages so that an election ends as the scenario demands. With
+ * `votes_only`, drops the candidate's vote requests, so that it loses.
+ * Otherwise drops its messages to and from the servers that the scenario did
+ * not choose to vote for it. */
 static void drop_messages(struct player *player,
                           const struct election *election, bool votes_only)
 {

@@ -44,8 +44,11 @@ static struct sim_torn_write torn_half(const struct sim_disk *disk)
 }
 
 /* Parses the optional argument of the scenario command `crash`, which says what
- * survives on disk (see docs/scenarios.md). The plain word `torn` sets *half,
- * meaning that the last write stops halfway. Other arguments fill in *torn. */
+ * survives on disk (see docs/scenarios.md).
+ *
+ *   torn        sets *half: the last write stops halfway
+ *   torn=W,E,H  stores the three counts in *torn
+ *   lost=N      stores N in torn->lost */
 static enum player_result parse_torn_write(struct player *player, bool *half,
                                            struct sim_torn_write *torn)
 {
