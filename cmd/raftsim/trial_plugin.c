@@ -32,9 +32,9 @@ enum { OUTPUT_APPLY, OUTPUT_READ, OUTPUT_WRONG, OUTPUT_COUNT };
 
 struct output {
     uint64_t hash;
-    /* The first few characters of a callback's output, for error messages.
-     * Special characters are escaped, so that a scenario file can quote
-     * them. */
+    /* The start of a text from the user's code, for display in messages. Those
+     * messages can appear in scenario files, where `#` and `;` are special.
+     * These two and all unprintable characters are escaped. */
     char text[72];
 };
 
@@ -70,9 +70,9 @@ struct plugin_state {
     struct step *steps;
     size_t step_count, step_capacity;
     uint64_t time_us;
-    /* A snapshot that has been taken but not yet serialized, or NULL. It is
-     * serialized as late as possible, to reveal whether later writes corrupt
-     * it. */
+    /* A snapshot that is waiting to be serialized, or NULL. A faulty snapshot
+     * may share memory with the live state. Serializing as late as possible
+     * gives later writes a chance to expose that bug. */
     void *held;
     raft_index held_index;
     /* A copy of the user's state struct, used to check that a read-only
@@ -83,8 +83,8 @@ struct plugin_state {
 };
 
 static const struct trial *current_trial;
-/* The number that rand() returns first after srand(1). If we get another
- * number, the state machine must have called rand() before us. */
+/* The first result of rand() after srand(1). We use it to detect whether the
+ * user's apply() calls rand(), which would make the servers diverge. */
 static int first_rand;
 
 static uint64_t hash_of(uint64_t seed, const void *bytes, size_t count)
@@ -193,8 +193,9 @@ static const void *begin_read_only_call(struct plugin_state *plugin_state,
     struct machine_adapter *state = &copy_at(plugin_state, copy_index)->state;
     const void *user_state = machine_adapter_read(state);
 
-    /* Release the read lock at once. We can still use user_state afterwards,
-     * because the simulator has only one thread. */
+    /* machine_adapter_read() returned the state with a read lock held. The
+     * simulator has only one thread, so the state is safe to use without that
+     * lock. */
     machine_adapter_read_end(state);
     memcpy(plugin_state->before, user_state,
            check_unchanged ? current_trial->machine->state_bytes : 0);
@@ -328,8 +329,9 @@ static void apply(struct plugin_state *plugin_state, size_t copy_index,
     struct server_reply reply = {0};
 
     memcpy(command_buffer, command->at, command->count);
-    /* Restart the random sequence. If the user's apply() calls rand(), the
-     * sequence advances, and the check below notices. */
+    /* The user's apply() must not call rand(), or servers would diverge. To
+     * detect a call, reseed now, and check afterwards that rand() still returns
+     * its first number. */
     srand(1); /* NOLINT */
     plugin_state->running_callback = "apply()";
     (void)machine->apply(machine->self, index, &entry, &out, &applied, &reply);
@@ -351,9 +353,10 @@ static void apply(struct plugin_state *plugin_state, size_t copy_index,
                    output_of(reply.bytes, reply.byte_count));
 }
 
-/* Generates the write for the next log index, with the timestamp `time_us`, and
- * appends it to plugin_state->steps. `random` is the seed for the write. Pass 0
- * for an entry without a write, such as a no-op. */
+/* Appends the test data for the next log entry to plugin_state->steps.
+ *
+ * If `random` is 0, the entry has no write, like a no-op. Otherwise a write is
+ * generated from that seed, with the timestamp `time_us`. */
 static void add_step_at(struct plugin_state *plugin_state, uint64_t random,
                         uint64_t time_us)
 {
@@ -409,8 +412,9 @@ static void on_applied(struct cluster_server *server, raft_index index,
     const bool is_new = index > plugin_state->step_count;
     const bool is_write = raft_is_command(entry->type);
 
-    /* The simulator's clients send key-value writes, which the user's state
-     * machine would not understand. Generate a substitute for each one. */
+    /* The first time that any server applies this index, generate a write with
+     * the user's write() callback. It replaces the entry's key-value command,
+     * which the user's state machine would not understand. */
     while (index > plugin_state->step_count) {
         add_step(plugin_state,
                  is_write ? hash_of(server->cluster->settings.seed << 20,
@@ -490,9 +494,9 @@ static void on_saved(struct cluster_server *server, raft_index index)
 
     plugin_state->held = copy->machine.hold(copy->machine.self);
     plugin_state->held_index = index;
-    /* Check that taking the snapshot left the state unchanged. A user who
-     * supplies a custom snapshot callback, hold(), is exempt: that callback may
-     * need to update reference counts in the state. */
+    /* Check that taking the snapshot left the state unchanged. Skip the check
+     * if the user supplies a hold() callback. It may take a copy-on-write
+     * snapshot, which changes reference counts in the state. */
     end_read_only_call(plugin_state, user_state,
                        current_trial->machine->hold == NULL);
     if (plugin_state->held == NULL) {
@@ -594,9 +598,11 @@ struct machine_plugin *trial_plugin_init(const struct trial *trial)
 
 enum { MINUTE = 60, HOUR = 60 * MINUTE, DAY = 24 * HOUR };
 
-/* Given an age in seconds, returns the next smaller age to test. The ages count
- * down in whole days, then hours, minutes and seconds, because typical timeouts
- * are such round numbers. */
+/* The test writes have timestamps in the past. Given one write's age in
+ * seconds, returns the next smaller age to use.
+ *
+ * Ages are whole days, hours, minutes or seconds, because state machines
+ * usually expire data after such round periods. */
 static int next_age(int age)
 {
     if (age > 2 * DAY) {
@@ -615,8 +621,9 @@ static uint64_t hash_reads(struct plugin_state *plugin_state, uint64_t hash)
         begin_read_only_call(plugin_state, COPY_FIRST, "read()", false);
     char answer[REPLICA_ANSWER_BYTES + GUARD_BYTES];
 
-    /* read() is allowed to print local times. Switch to UTC, so that the hash
-     * is the same in every time zone. */
+    /* The user's read callback is allowed to format local times. Switch to UTC,
+     * so that its output is comparable between test runs in different time
+     * zones. */
     (void)setenv("TZ", "UTC0", 1);
     tzset();
     for (uint64_t i = 0; i < 100 && current_trial->read != NULL; i++) {
@@ -635,9 +642,12 @@ struct trial_hashes trial_plugin_run_standalone(time_t last_write)
         plugin_state_of(&(struct cluster){.checker = checker_create()});
     uint64_t hash = 0;
 
-    /* Give the writes many different ages. Suppose that the state machine uses
-     * the real clock to expire data after 5 minutes. A 5-minute-old write is
-     * then alive just before `last_write`, but expired just after. */
+    /* Backdate the writes by many different amounts, to expose any use of the
+     * real clock.
+     *
+     * Suppose that data expires after 5 minutes by the real clock. One write is
+     * dated 5 minutes before the time `last_write`. A run before that time
+     * keeps the write, but a later run expires it, so their hashes differ. */
     for (int age = 366 * DAY; age >= 0; age = next_age(age)) {
         const int64_t second = last_write > age ? last_write - age : 0;
 

@@ -12,11 +12,12 @@
 #include "cmd/raftsim/cluster/machine_plugin.h"
 #include "cmd/raftsim/trial.h"
 
-/* Returns a statically allocated simulator plugin that tests the state machine
- * in `trial`. `trial` must stay valid while the plugin is in use.
+/* Returns a simulator plugin that tests the user's state machine,
+ * trial->machine. The plugin is statically allocated, and keeps the pointer
+ * `trial`.
  *
- * The caller must fill in the plugin's fields `fails_precheck`, `verdict` and
- * `program`. */
+ * The caller must still set the plugin's fields `fails_precheck`, `verdict` and
+ * `program`, which cluster/machine_plugin.h describes. */
 struct machine_plugin *trial_plugin_init(const struct trial *trial);
 
 struct trial_hashes {
@@ -27,14 +28,14 @@ struct trial_hashes {
 };
 
 /* Applies a fixed series of writes to the user's state machine, without a
- * cluster, and returns hashes of the outcome. The writes' timestamps span the
- * year that ends at the time `last_write`.
+ * cluster, and returns hashes of the outcome. The writes' timestamps go from a
+ * year before `last_write` up to `last_write`.
  *
- * To detect a state machine that reads the real clock, call this once before
- * that time and once after it. The hashes should be equal.
+ * Make each call in a new child process, because the function leaks memory and
+ * changes the time zone.
  *
- * The function leaks memory and changes the time zone, so call it only in a
- * process that is about to exit. */
+ * Two calls with the same argument should return the same hashes, even if the
+ * real clock passes `last_write` in between. */
 struct trial_hashes trial_plugin_run_standalone(time_t last_write);
 
 #endif

@@ -20,11 +20,12 @@ struct field {
     size_t offset;
 };
 
-/* Builds a `struct field` that describes `member` of the struct `type`. `kind`
- * is an enum field_kind constant without the FIELD_ prefix.
+/* Builds a `struct field` for one member of a struct. For example, these
+ * describe options.pre_vote (a bool) and message.request_vote.last_log_term (a
+ * uint64_t):
  *
- * For a nested member such as request_vote.last_log_term, pass `request_vote.`
- * as `part`. For a top-level member, leave `part` empty. */
+ *   FIELD(struct raft_options, , pre_vote, SWITCH)
+ *   FIELD(struct raft_message, request_vote., last_log_term, 64) */
 #define FIELD(type, part, member, kind)                    \
     {                                                      \
 #member, FIELD_##kind, offsetof(type, part member) \

@@ -55,7 +55,8 @@ struct controller {
      * an event that fails. It then keeps that result, even if the user steps
      * back. */
     enum player_result worst_result;
-    /* The error message of the failed event, if the user has stepped to one. */
+    /* Why the scenario failed, such as an `expect` line that was false. It is
+     * set when the UI shows the failure. */
     struct scenario_error failure;
 };
 

@@ -112,13 +112,14 @@ struct panels {
     struct canvas canvases[PANEL_COUNT];
     size_t granted[PANEL_COUNT];
     size_t left;
-    /* The number of screen rows needed to explain the first Raft rule in
-     * full. */
+    /* The WHY panel explains a list of Raft rules. This is the height of its
+     * first explanation, in screen rows. */
     size_t first_rule;
 };
 
-/* The order in which the screen's rows are handed out to the panels, until none
- * are left. For example, {EVENT, 3} lets the panel EVENT grow to 3 rows. */
+/* Priorities for sharing the screen among the panels. The steps in this table
+ * run in order until the screen is full. For example, the step {EVENT, 3} lets
+ * the EVENT panel grow to 3 rows. */
 static const struct {
     enum panel panel;
     size_t up_to;
@@ -137,7 +138,8 @@ static void share_rows(struct panels *panels)
         size_t wanted = rounds[i].up_to;
 
         if (panel == WHY && wanted < panels->first_rule) {
-            /* Leave room to explain at least one Raft rule in full. */
+            /* The WHY panel explains Raft rules. Ask for enough rows that its
+             * first explanation is not cut off. */
             wanted = panels->first_rule;
         }
         wanted = wanted < rows ? wanted : rows;

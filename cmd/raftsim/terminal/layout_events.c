@@ -286,9 +286,9 @@ static void find_links(const struct cluster_state *now, bool cut,
     }
 }
 
-/* Draws the network links that drop messages if `cut` is true, or else the
- * links that delay messages. For example, "S1,S2>S3" stands for the links from
- * S1 and S2 to S3. */
+/* Draws a list of network links, such as "S1,S2>S3" for the links from S1 and
+ * S2 to S3. If `cut` is true, lists the broken links. Otherwise lists the links
+ * that hold back their messages. */
 static void put_links(struct canvas *canvas, const struct cluster_state *now,
                       bool cut)
 {

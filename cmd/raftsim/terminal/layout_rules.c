@@ -89,14 +89,14 @@ void layout_draw_all_rules(struct canvas *canvas,
 /* Categories of Raft rules, from most to least interesting to a student. A
  * small screen explains only the most interesting rules. */
 enum interest {
-    /* Rules that made a server refuse something, such as a message with a stale
-     * term. */
+    /* The Raft rule keeps the cluster safe by rejecting something, such as a
+     * message with a stale term. */
     KEEPS_SAFE,
-    /* Rules that granted a vote, elected a leader, committed an entry or
-     * allowed a read. */
+    /* The Raft rule makes a decision: it grants a vote, elects a leader,
+     * commits an entry or allows a read. */
     DECIDES,
     OTHER, /* a Raft rule that fits no other category */
-    /* Rules that servers follow all the time, such as choosing a random
+    /* Servers follow the Raft rule all the time, as when they choose a random
      * election timeout. */
     ROUTINE,
     INTEREST_COUNT

@@ -28,9 +28,11 @@ static struct cluster_state state_at(const struct recording *recording,
                          : recording->events[position - 1].after;
 }
 
-/* Moves to the event at `position`, and computes what the UI shows for it.
- * Leaves out the first `already_shown` items of recording->sim_events, which
- * the user has seen. Pass 0 to leave out nothing. */
+/* Moves to scenario command number `position`, and summarizes for the UI what
+ * happened during that command.
+ *
+ * recording->sim_events logs the details, such as each message sent. The
+ * summary skips the first `already_shown` items of that log. */
 static void set_position(struct timeline *timeline, size_t position,
                          size_t already_shown)
 {
@@ -68,9 +70,9 @@ static bool is_event(enum scenario_verb verb)
            verb != SCENARIO_OPTIONS && verb != SCENARIO_GIVEN;
 }
 
-/* Numbers the scenario's events, starting at scenario->events[line], and
- * records where each one is in timeline->first_lines. Titles, commentary and
- * setup commands get no number. */
+/* Numbers the scenario commands that the user can step through, and stores
+ * their indexes in timeline->first_lines. Titles, commentary and setup commands
+ * get no number. The scan starts at index `line` of scenario->events. */
 static void find_positions(struct timeline *timeline, size_t line)
 {
     const struct scenario *scenario = timeline->scenario;
@@ -206,8 +208,8 @@ static size_t find_position(const struct timeline *timeline,
 {
     const size_t end = timeline->last_position +
                        (timeline->recording->result == PLAYER_OK ? 1 : 0);
-    /* Conditions can only be tested on live servers, so simulate the scenario
-     * again from the start. */
+    /* Simulate the scenario again from the start. Testing a condition such as
+     * S1.commit=2 needs a running simulation, not a recording. */
     struct player *player = player_create(timeline->scenario);
     struct scenario_error error;
     size_t found = 0;

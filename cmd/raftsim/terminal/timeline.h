@@ -46,13 +46,13 @@ struct timeline {
     struct cluster_state before;
     struct cluster_state now;
     struct event_summary event_summary;
-    /* The part of the current event that is on display. Normally that is the
-     * whole event. If the user lets a simulation run longer, it is only the new
-     * ticks. */
+    /* The simulated activity to display, normally all that the current scenario
+     * command caused. After timeline_advance(), this covers only the ticks that
+     * were just added. */
     struct recording_event part;
-    /* The first kept_blocks allocations in recording->arena are permanent.
-     * Later ones hold display data, and are freed when the user moves to
-     * another event. */
+    /* The number of allocations to keep in recording->arena when the user steps
+     * through the scenario. Later allocations hold only display data, and are
+     * freed at each step. */
     size_t kept_blocks;
 };
 
@@ -72,9 +72,11 @@ void timeline_close(struct timeline *timeline);
  * timeline->last_position. */
 void timeline_seek(struct timeline *timeline, size_t position);
 
-/* Plays the events that scenario_extend() has just appended to the scenario,
- * and goes to the last one. `ticks` must be the value that scenario_extend()
- * stored in its own `ticks` parameter. */
+/* Plays the commands that scenario_extend() has just appended to the scenario,
+ * and goes to the last one.
+ *
+ * If scenario_extend() also added time to the previous `run` command, pass the
+ * added time as `ticks`. Otherwise pass 0. */
 void timeline_extend(struct timeline *timeline, uint64_t ticks);
 
 /* Runs the cluster for `ticks` more ticks after the end of the scenario.
@@ -102,9 +104,9 @@ char *timeline_event_text(const struct timeline *timeline, size_t position,
 const char *timeline_title(const struct timeline *timeline);
 const char *timeline_mark(const struct timeline *timeline);
 
-/* Returns the length in bytes of the scenario's text up to and including the
- * current event and its commentary. If the current event failed, the length
- * stops before it. */
+/* Returns how many bytes of the scenario's text lead to the state on display.
+ * This includes the current command and its commentary, unless that command
+ * failed (for example, a false `expect`). */
 size_t timeline_source_length(const struct timeline *timeline);
 
 /* Returns true if a section heading (a `mark` line) follows event number

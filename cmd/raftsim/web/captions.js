@@ -1,5 +1,5 @@
 // captions.js - describes scenario commands (scenario/verbs.h) and messages in plain English. The
-// page shows these captions when the simulator has nothing more interesting to report.
+// page shows a command's caption if the command caused no news, such as an election.
 
 // This table translates the message names used in scenarios into English.
 const MESSAGE_NAMES = {
@@ -129,7 +129,8 @@ const CAPTIONS = {
 function captionOf({position, event, senseless, error}) {
   if (position === 0) return 'The servers have not started yet.';
   const line = whole.lines[position];
-  // `senseless` means that some command in the scenario is invalid. Check whether it is this one.
+  // The flag `senseless` is set if the scenario has an invalid command. `error` then contains that
+  // command's line number.
   if (senseless && error.includes(`:${line}:`)) return `Line ${line} of the scenario cannot be played.`;
   const [verb, ...words] = event.split(' ');
   return CAPTIONS[verb](words);

@@ -80,8 +80,10 @@ class Simulator {
     return this.read('look', position, entries);
   }
 
-  // Advances simulated time by one tick, and returns the new cluster state. `text` must be the
-  // current scenario with its final `run` command lengthened by one tick.
+  // Advances simulated time by one tick, and returns the new cluster state.
+  //
+  // Pass the scenario's text with that tick added: if it ended in `run 5 delay=2`, it now ends in
+  // `run 6 delay=2`. The text is remembered, so that play() need not simulate it again.
   goOn(text) {
     this.text = text;
     return this.read('go_on', 1, LATEST);

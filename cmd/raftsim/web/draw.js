@@ -56,8 +56,8 @@ function redraw(id, data, draw) {
   const [kind, value] = (place.contains(focused) && Object.entries(focused.dataset)[0]) || [];
   place.replaceChildren(...draw(data));
   if (kind === undefined) return;
-  // The child that had the keyboard focus has just been replaced. Find its replacement by its
-  // `data-*` attribute, and focus that.
+  // Redrawing destroyed the element that had the keyboard focus. Give the focus to the new element
+  // with the same `data-*` attribute.
   const others = [...place.querySelectorAll(`[data-${kind}]`)];
   (others.find((other) => other.dataset[kind] === value) || others[0])?.focus();
 }

@@ -1,7 +1,7 @@
 // figure.js - the web UI's "Figure 2" tab, which lists the rules of Raft. Each rule links to its
 // source code, to a scenario that demonstrates it, and to a student exercise.
 
-// This map holds all Raft rules. A key like "Fig2:AE.3" means Figure 2, AppendEntries, step 3.
+// The Raft rules, by name. For example, "Fig2:AE.3" names step 3 of AppendEntries in Figure 2.
 const rules = new Map();
 
 const countLines = (text) => text.split('\n').length - 1;
@@ -30,8 +30,8 @@ function sitesOf(place, functions) {
   const statement = isProperty ? place : `\\brule(?:_if)?\\(\\s*out,\\s*${tag}\\b[^;{:]*[;{:]`;
   const pattern = new RegExp(`(^ {4}.*${statement}.*\\n)`, 'm');
   return functions.filter(({text}) => text.includes(tag)).map(({begins, text, ...site}) => {
-    // Split the function's text, so that `parts` alternates between plain code and lines to
-    // highlight.
+    // Split the C source at the lines to highlight. The array `parts` then alternates between plain
+    // code and highlighted lines.
     const parts = text.split(pattern);
     return {...site, parts, line: begins + countLines(parts[0])};
   }).filter(({parts}) => parts.length > 1);
@@ -45,12 +45,14 @@ function labOf(sites) {
     sites.some(({path, name}) => new RegExp(`^- ${path}:.* ${name}\\(`, 'm').test(lab))));
 }
 
-// Parses a word from rules.txt, which pairs a Raft rule with a scenario that demonstrates it. For
-// example, RULE=SCENARIO/2 points to the second time that the scenario uses the rule. The default
-// is the first time.
+// Parses one item of the file rules.txt, and returns the Raft rule that it names.
+//
+// An item has the form RULE=SCENARIO, where the scenario demonstrates the rule. A scenario may use
+// a rule many times: the suffix /2 selects the second use instead of the first.
 function readRule(word, says, functions) {
   const [name, story, nth = 1] = word.split(/[=/]/);
-  // A "-" after the rule's name asks for an example in which the rule's condition is false.
+  // A "-" after the name, as in "Fig2:RV.2-", means that the scenario should show the rule's
+  // condition being false. For RV.2, that is a refused vote.
   const place = name.replace('-', ''), sites = sitesOf(place, functions);
   const [, text] = says.get(place), tag = place.replace(/.*:/, '').replace('.', '_').toUpperCase();
   const rule = {place, tag, story, nth, isTaken: place === name, says: text, sites, lab: labOf(sites),

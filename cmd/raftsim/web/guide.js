@@ -1,7 +1,8 @@
 // guide.js - the introductory tutorial. It is a list of goals, such as electing a leader, that the
 // user may reach in any way.
 
-// This object remembers facts about the past, such as which server used to be the leader.
+// Some tutorial goals depend on earlier events, such as the crash of a leader. They record those
+// events here.
 const seen = {};
 const leaders = () => view.servers.filter(({role}) => role === 'leader');
 

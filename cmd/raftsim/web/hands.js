@@ -70,8 +70,9 @@ function touch(id, key = hand.tool) {
   happen(tools[key][2](id));
 }
 
-// Drops the message that the user clicked. In manual delivery mode, delivers it instead, unless
-// `isLost` is set (by Shift-click or the Delete key).
+// Handles a click on a message in flight. If messages travel automatically, a click drops the
+// message. If the user delivers them by hand, a click delivers it, and Shift-click or Delete
+// (`isLost`) drops it.
 const hit = ({words}, isLost) => happen(`${isLost || delayHere() ? 'drop' : 'deliver'} ${words}`);
 
 const buttons = (list) => Object.entries(list).map(([key, [name, line]]) =>

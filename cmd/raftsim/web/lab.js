@@ -1,14 +1,14 @@
 // lab.js - lets the user inject faults, such as crashes and partitions, into a real cluster whose
 // servers run with `raftd --lab`.
 //
-// GET /lab?at=3 reads the state of server 3, and PUT sets its faults. The server that hosts this
-// page forwards both requests.
+// The page reads server 3's state with GET /lab?at=3, and injects faults with a PUT to the same
+// URL. The server that hosts this page forwards both requests.
 
-// These constants set the latency of the "Slow disk" tool, the pause between continuous writes, and
-// the length of the event history.
+// SLOW_DISK_MS is the delay that the "Slow disk" button adds. WRITE_MS is the pause between writes
+// while "Write continuously" is on.
 const SLOW_DISK_MS = 500, WRITE_MS = 400, MAX_EVENTS_KEPT = 500;
-// raftd's clock ticks every TICK_MS. The page shows a server's election countdown only if the
-// timeout is at least SLOW_TICKS, because it polls too rarely for a faster one.
+// TICK_MS is the length of raftd's clock tick. An election timeout below SLOW_TICKS passes too
+// quickly to watch, so the page draws no countdown for it.
 const TICK_MS = 10, SLOW_TICKS = 100;
 const PAST_MS = 120000;
 
@@ -92,12 +92,13 @@ function addressAt(http) {
 let [, , brought] = location.hash.split('&');
 if (brought) history.replaceState(null, '', location.hash.split('&').slice(0, 2).join('&'));
 
-// Restores the recent events and the tutorial progress from the URL. They are there if the browser
-// was redirected from a server that died.
+// When the server that hosts this page dies, the page reopens itself on another server. It passes
+// its recent events and tutorial progress in the URL. This function restores them.
 function recall(members) {
   try {
     const {events, client, ...all} = JSON.parse(decodeURIComponent(brought));
-    // Guard against links forged by other websites, which do not know the members' ids.
+    // Another website could link here with made-up state in the URL. So accept the state only if it
+    // has a real member's id, which that website cannot know.
     if (members.some(({id}) => id === all.servers[0].key)) {
       Object.assign(lab, all, {events: new Map(events), client: client && setTimeout(goOnWriting)});
     }
@@ -112,12 +113,14 @@ const newestFirst = () => [...lab.events.values()].reverse().sort(([a], [b]) => 
 
 // ---- Functions that show past states ----------------------------------------
 
-// Two leaders may coexist so briefly that no poll sees them both. This function reconstructs that
-// moment from the servers' event lists. It returns [[time, servers]], or [] if nothing was missed.
+// An old and a new leader may coexist too briefly for the page's polling to notice. This function
+// reconstructs that moment from the times at which one won and the other stepped down. It returns
+// [[time, servers]], or [] if nothing was missed.
 function missedState() {
   const timeOf = (server, what) => (server?.events.findLast(([, said]) => said.includes(what))?.[0] || 0) / 1000;
   const won = timeOf(newestLeader(), ' leads term '), goneAt = (server) => timeOf(server, ' steps down');
-  // Find an old leader that stepped down after the new one won. Only a leader has `peers`.
+  // Find a former leader that stepped down only after the new leader won. The test `!server.peers`
+  // means that the server is not leading now.
   const late = lab.servers.find((server) => won && !server.peers && goneAt(server) > won);
   if (!late || lab.film.some(([time, servers]) => time > won && leadersOf(servers).length > 1)) return [];
   const old = lab.film.map(([, servers]) => servers.find(({key, peers}) => key === late.key && peers)).findLast(Boolean);
@@ -157,13 +160,14 @@ const areSame = (a, b) => a && b && a[0] === b[0] && a[2] === b[2];
 function checkFigure3(servers, before) {
   const {leaders, applied, broken} = lab.seen, leader = newestLeader();
   const check = (name, holds, problem) => { if (!holds) broken[name] ??= problem; };
-  // Check Leader Completeness: the leader of term T must have every entry that was applied in term
-  // T or earlier.
+  // Check Leader Completeness: a leader must have every entry that was committed in its term or
+  // earlier. An entry counts as committed in term T if we saw it applied on a server whose current
+  // term was T.
   const missing = leader && Object.keys(applied).find((index) => index >= startOf(leader) && applied[index][3] <= leader.term &&
     !areSame(applied[index], entryAt(leader, index)));
   check('complete', !missing || missing !== lab.seen.missing, `${leader?.name} leads term ${leader?.term} but lacks committed entry ${missing}`);
-  // The leader may only seem to lack a committed entry, because we fetch the logs at different
-  // times. So report a violation only if the same entry is missing in two polls in a row.
+  // The page fetches each server's log at a slightly different time, which can cause a false alarm.
+  // So remember the missing entry, and report it only if it is still missing next time.
   lab.seen.missing = missing;
   for (const server of servers) {
     const {key, name, role, term} = server, start = startOf(server);
@@ -182,8 +186,8 @@ function checkFigure3(servers, before) {
       check('machine', areSame(applied[index], entryAt(server, index)), `${name} applied a different entry at index ${index} than another server did`);
     }
   }
-  // Servers report only their newest log entries. Forget older entries, which we can no longer
-  // check.
+  // Each server reports only the end of its log. Once no server reports an entry any more, our copy
+  // in `applied` has nothing to be compared with, so delete it.
   const oldest = Math.min(...servers.map(startOf));
   Object.keys(applied).filter((index) => index < oldest).forEach((index) => delete applied[index]);
   // Log Matching: if two logs have an entry with the same index and term, all earlier entries must
@@ -347,14 +351,14 @@ function drawLabGoals(done) {
   return list;
 }
 
-// Formats a real server's log entry for the scenario command `given`, which sets up a simulated
-// server's log.
+// Converts a real server's log entry to the simulator's syntax. For example, a write of x=5 in term
+// 2 becomes "2:x=5".
 function wordOf([term, mark, command]) {
   // A simulated log can hold only writes of the form KEY=VALUE. Append "=" to any other
   // command, such as "delete x", so that its text still appears in the log.
   const pair = command.includes('=') ? command : `${command}=`;
-  // A long value arrives as "abc... (900 bytes)". Shorten it by 20 more characters, or the
-  // simulator would cut off the size at the end.
+  // raftd abbreviates a long value as "abc... (900 bytes)". Remove 20 characters before the dots,
+  // so that the whole text fits the simulator's display limit.
   const says = {n: 'no-op', c: 'members'}[mark] || (command && pair.replace(/(?:\\x..|[^\\]){20}(?=\.\.\. \(\d+ bytes\)$)/, '')
     .replace(/[ ,;]/g, (c) => `\\x${c.charCodeAt(0).toString(16)}`));
   return says ? `${term}:${says}` : term;
@@ -419,8 +423,8 @@ function drawMoment([time, servers]) {
 
 function renderLab() {
   const {servers, tool, past} = lab, own = servers.find(({http}) => http?.endsWith(`:${location.port}`));
-  // The server that hosts this page may be partitioned or in an old term. Its view of the cluster
-  // is then outdated, so hide its explanation of what it is waiting for.
+  // The page shows what its own server is waiting for, such as votes. Hide that panel if the server
+  // is partitioned or in an old term, because the information is then outdated.
   const isAlone = own?.cut.length > 0 || own?.term < newestLeader()?.term;
   drawMoment(past || [Infinity, servers]);
   drawPast();

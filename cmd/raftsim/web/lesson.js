@@ -3,8 +3,8 @@
 // A lesson is a scenario that disables one rule (tests/scenarios/without-RULE.raft). It is shown in
 // steps, each with a caption. At any step, the user can turn the rule back on to compare.
 
-// This table gives a heading and a definition for each category of rule. A lesson names its
-// category in its first word, such as "Safety:".
+// Raft rules fall into three categories, each with a heading and a definition to display. A
+// lesson's introduction begins with the category of its rule, such as "Safety:".
 const RULE_KINDS = {
   Safety: ['Rules for safety', 'Safety means that nothing bad ever happens: no committed write is lost, and no client gets a wrong answer.'],
   Liveness: ['Rules for liveness', 'Liveness means that something good eventually happens: a leader is elected, and writes are committed and applied.'],
@@ -36,19 +36,19 @@ function readLesson() {
   const paragraphs = [];
   let followsMark = false;
   for (const [at, verb, text] of whole.told) {
-    // A `mark` line in the scenario makes playback pause at the end of the step.
+    // In a scenario, a `say` line is a caption. A `mark` line makes playback pause at the next
+    // caption.
     if (verb === 'mark') {
       followsMark = true;
     } else if (paragraphs.at(-1)?.at === at) {
       paragraphs.at(-1).text += ` ${text}`;
     } else {
-      // A `say` line ends a step and gives its caption. `at` is the number of the step's last
-      // event.
+      // Start a new caption, to be shown after scenario command number `at`.
       paragraphs.push({at, text, pauses: followsMark});
       followsMark = false;
     }
   }
-  // The text before the first event introduces the rule.
+  // A lesson's first paragraph introduces the Raft rule. Each later one is the caption of a step.
   const [introduction, ...steps] = paragraphs;
   return {tag, hasRule: variant === 'with', kind: kindOfLesson(played), introduction: introduction.text, steps};
 }
@@ -74,8 +74,8 @@ function showsDamage() {
   return Boolean(lesson) && !lesson.hasRule && lesson.kind !== 'Redundant' && isAtEnd();
 }
 
-// Returns the client's latest request, for ring.js to draw. If a lesson's failure is on display and
-// the request is a read, the read is marked as stale.
+// Returns the client's latest request, for ring.js to draw. Some lessons end with a read that
+// returns an old value, because a Raft rule is off. That read is marked as stale.
 const clientHere = () => view.client && {...view.client, isStale: view.client.isRead && showsDamage()};
 
 // Finds committed entries that the current leader lacks, which is possible only with a Raft rule
@@ -149,8 +149,8 @@ const lessonButton = (tag, text) => element('button', {class: 'link', 'data-with
 
 // ---- Functions that draw a lesson -------------------------------------------
 
-// This function returns the prefix for a caption, such as "Outcome: ". Only captions at which
-// playback pauses have one.
+// A lesson pauses at its key steps. This function returns the label for a key step's caption, such
+// as "Outcome: ", or '' for any other step.
 function labelOf(step) {
   if (!step.pauses) return '';
   if (lessonHere().hasRule) return 'With the rule: ';

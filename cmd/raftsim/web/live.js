@@ -116,11 +116,14 @@ function drawReasons({index, committed, reasons}) {
 const drawEvents = (events) => events.map(([time, sentence]) => element('li', {},
   element('time', {}, `${new Date(time).toTimeString().slice(0, 8)}.${Math.floor(time / 100) % 10} `), sentence));
 
-// Returns the shell commands to suggest to the user, each as [true, description, command].
+// Returns the shell commands to suggest to the user, each as [isPossible, description, command].
+// Only the possible commands are returned.
 function commandsFor(chosen, servers) {
-  // Commands must be safe to paste, so accept only addresses that need no shell quoting.
+  // The user will paste our suggested commands into a shell. Server addresses appear in those
+  // commands, so they must have no characters that are special to the shell.
   const isPlain = ({http, raft}) => /^[\w.:-]+ [\w.:-]+$/.test(`${http} ${raft}`);
-  // Some commands use the files of `make cluster`, which names its servers node1 to node9.
+  // Returns true if the server seems to come from `make cluster`, which uses the names node1 to
+  // node9. Only then do we know where its pid file and data are.
   const isOurs = ({name}) => /^node[1-9]$/.test(name);
   // Offer the "Crash" and "Shut down" shell commands only if the server is up. With `raftd --lab`
   // they are unnecessary, because the user can crash a server by clicking it.
@@ -188,7 +191,8 @@ async function openPart(name) {
   }
   if (name !== 'play' && simulator) pause();
   if (part !== 'embed') part = name === 'play' ? '' : name;
-  // Record the selected tab in the URL. Skip this if the simulator has only just started.
+  // Update the address bar, so that the URL names the selected tab. If this call has just started
+  // the simulator, its first rendering has already scheduled that update.
   if (simulator && !isNew) showLink();
 }
 

@@ -50,15 +50,17 @@ function describeConfigEntry(server, index) {
 
 // ---- Functions that choose the configuration to show ------------------------
 
-// Servers can disagree about the configuration, so this function picks whose to show.
-// It returns a list of servers, which may be empty.
+// Returns the servers whose configurations the page should show. A choice is needed because servers
+// can disagree about the configuration. The list may be empty.
 function referenceServers(servers) {
   const newestFirst = (role) => servers.filter((server) => server.role === role).sort((a, b) => b.term - a.term);
   const lastTerm = ({log}) => log.at(-1)?.[0] || 0;
-  // Prefer the leaders. An outdated leader may coexist with the current one.
+  // If there is a leader, show its configuration. If an outdated leader still exists too, show
+  // both.
   if (newestFirst('leader').length > 0) return newestFirst('leader');
   const byLog = servers.filter(({voters}) => voters).sort((a, b) => lastTerm(b) - lastTerm(a) || b.log.length - a.log.length);
-  // Otherwise take the newest candidate, or else the server with the most up-to-date log.
+  // There is no leader, so show the configuration of the candidate with the highest term. If there
+  // is no candidate either, use the server with the most up-to-date log.
   return [...newestFirst('candidate'), ...byLog].slice(0, 1);
 }
 
@@ -66,8 +68,9 @@ function referenceServers(servers) {
 // '' if there has been no membership change.
 function configNameOf({config, voters}, servers) {
   if (config || !voters) return config;
-  // The simulator may omit the name when a rule of joint consensus is disabled. Deduce the name
-  // from a C_old,new entry in any server's log.
+  // The simulator labels configurations only once some server has used C_old,new. With a Raft rule
+  // turned off, that may never happen. So look for a C_old,new entry in the logs, and compare this
+  // server's voters with its C_new.
   const joint = servers.flatMap(({log}) => log.slice(-LATEST)).find((entry) => entry[3]?.newVoters);
   if (!joint) return '';
   return voters === joint[3].newVoters ? 'C_new' : 'C_old';
@@ -110,8 +113,8 @@ function tallyOf({role, votes, peers, log}) {
 function majoritiesOf(servers) {
   return referenceServers(servers).filter(({learners}) => learners || isInTransition(servers)).map((server) => {
     const {id, role, voters, newVoters, learners, log} = server;
-    // Leave the configuration unlabelled while new servers are catching up. A "C_new" label left
-    // over from the previous membership change would suggest that this change is done.
+    // While new servers are catching up, do not call the configuration "C_old" or "C_new". It may
+    // still be named "C_new" from an earlier membership change, which would confuse the user.
     const name = learners && !newVoters ? '' : configNameOf(server, servers);
     return {id, role, name, voters, newVoters, learners, index: configIndexBefore({log}, log.length + 1), tally: tallyOf(server)};
   });

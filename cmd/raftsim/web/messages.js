@@ -28,8 +28,10 @@ function messageOf(key, text) {
   return {key: `m${key}`, words, from: Number(from), to: Number(to), look, label, text, description};
 }
 
-// Returns the messages in flight, ready for drawing. `delay` is the travel time in ticks between
-// servers that are drawn next to each other. It is undefined if the user delivers messages by hand.
+// Returns the messages in flight, ready for drawing.
+//
+// The simulated servers form a ring, and a message takes `delay` ticks for each hop. Omit `delay`
+// if the user delivers messages by hand.
 function messagesOf(messages, delay) {
   const count = view.servers.length;
   const kinds = {}, links = {};
@@ -39,8 +41,8 @@ function messagesOf(messages, delay) {
     // Servers are drawn in a circle, and a message to a more distant server takes longer. This
     // formula must match player_network.c.
     const apart = Math.abs(from - to), takes = delay && delay * Math.min(apart, count - apart);
-    // `words` selects this message in a scenario command such as `drop`. `at` is the fraction of
-    // the way that the message has travelled.
+    // In the result, `words` identifies the message in scenario syntax, such as "S1>S2 vote". The
+    // field `at` is its position, from 0 at the sender to 1 at the receiver.
     return {...message, place, words: nth > 1 ? `${words} nth=${nth}` : words,
       // If the user's system asks for reduced motion, a message stays near the middle
       // of its link instead of moving.
@@ -59,11 +61,14 @@ function drawnOf(messages) {
   });
 }
 
-// Schedules an animation, so that each reply leaves when its request arrives. The argument lists
-// the sends, deliveries and role changes to animate, in order.
+// Computes the timing for an animation of messages between servers. A reply starts to move when its
+// request arrives.
+//
+// `ways` lists the sends, deliveries and role changes in order. put_ways() in web_view.c defines
+// its format.
 function wavesOf(ways) {
-  // `waves` collects the times at which messages move. `turns` collects the times at which servers
-  // change their role, term or votes.
+  // Each item of `waves` is a message, with its departure and arrival times. Each item of `turns`
+  // is a change in a server's role, term or votes, with its time.
   const left = new Map(), waves = [], turns = [];
   let now = 0;
   for (const [number, second, text, term] of ways) {

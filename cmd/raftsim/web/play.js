@@ -6,14 +6,14 @@ const time = {isRunning: false, isFlow: false, isReplay: false, speed: 1, due: 0
 // The text that describes the current event. The field `now` is the headline, and the field
 // `before` is a smaller line that gives the background.
 const news = {now: '', told: '', before: '', rules: [], place: LAST};
-// At normal playback speed, heartbeats are BEAT_MS apart. On the playback slider, an instant event
-// such as a crash is drawn as wide as EVENT ticks.
+// BEAT_MS is the time between heartbeats at normal playback speed. EVENT is for events that take no
+// time, such as a crash: the playback slider treats each as lasting that many ticks.
 const BEAT_MS = 2400, EVENT = 5;
 
 // ---- Functions that describe the current event ------------------------------
 
-// This function updates the text that describes the current event. Pass true while time is running
-// tick by tick. The old text then stays until something notable happens.
+// This function updates the text that describes the current event. Set `flows` while playback runs
+// tick by tick. Uneventful ticks then keep the old text, so that the user has time to read it.
 function readNews(flows) {
   const ofLesson = lessonNews();
   if (ofLesson) {
@@ -29,7 +29,8 @@ function readNews(flows) {
   if (flows && isFlow && weight < 2 && !harm) return;
   const important = seen.says.filter(([of]) => of === weight).map(([, text]) => text);
   const isPlain = weight < 2 && (isFlow || /^(cut|heal)/.test(seen.event));
-  // The simulator's own description of this event. It can reappear under the next event's headline.
+  // Take the last one or two important sentences as this event's description. Earlier sentences
+  // stay in `important`, and may be shown as background.
   const told = isPlain ? '' : important.splice(isFlow ? -1 : -2).join(' ');
   const now = harm?.[0] || (whole.differs?.event === view.position && whole.differs.text) || told || captionOf(seen);
   const place = placeOf(view.position, ticks || undefined), isNext = place > news.place;
@@ -70,8 +71,8 @@ function lookAtPlace(place) {
 // 3] means that the leaders of terms 2 and 3 coexist.
 function termsLed() {
   const led = whole.led.map(([event, count, id, term]) => [placeOf(event, whole.flows[event] ? count : 0), id, term]);
-  // If the scenario has an unanswered quiz question, hide the future, which could reveal the
-  // answer.
+  // While a quiz question is unanswered, stop at the current playback position. Showing who leads
+  // later could give away the answer.
   const moments = Array.from({length: placeOf(whole.end)}, () => []), last = hidesEnd() ? placeOf(view.position) : moments.length;
   led.forEach(([from, id, term], i) => {
     const to = led.find(([, other], k) => k > i && other === id)?.[0] ?? last;
@@ -86,7 +87,8 @@ const told = (verb) => whole.told.filter(([, what]) => what === verb);
 // Returns the scenario's chapters, each as [event number, title]. A line `mark TITLE` in the
 // scenario starts a chapter.
 function chapters() {
-  // A lesson (see lesson.js) has no titles, so use the steps at which it pauses.
+  // Lessons (see lesson.js) are divided differently: each point at which playback pauses starts an
+  // untitled chapter.
   if (lessonHere()) return lessonHere().steps.filter(({pauses}) => pauses).map(({at}) => [at, '']);
   return told('mark').map(([position, , text]) => [position + 1, text]);
 }
@@ -114,8 +116,8 @@ function clusterHere() {
 function drawSaid() {
   const questions = withAnswers(whole), {position} = view;
   redraw('questions', [questions, position, whole.end], drawQuestions);
-  // If the user has just answered a quiz question, also show the next event's commentary. That
-  // commentary usually explains the answer.
+  // `isTold` is true if the user has answered a quiz question whose solution appears at this event.
+  // The scenario's text for the next event usually explains that solution, so show it now too.
   const isTold = questions.some(({known, given}) => known === position && given);
   put(byId('said'), {text: told('say').filter(([at]) => at === position || (isTold && at === position + 1))
     .map(([, , text]) => text).join(' ')});
@@ -128,8 +130,8 @@ function drawTime() {
   byId('next').disabled = isAtEnd();
   byId('undo').disabled = former.length === 0;
   const slider = byId('position');
-  // Update the slider, unless playback is running past the scenario's end and the slider is already
-  // at its maximum.
+  // At the end of a scenario, playback keeps the cluster running by adding ticks. The slider just
+  // stays at its right end meanwhile, so it needs no update.
   if (!isAtEnd() || slider.value !== slider.max || !time.isRunning) {
     Object.assign(slider, {max: placeOf(whole.end), value: placeOf(view.position, ticks || undefined)});
   }
@@ -222,8 +224,8 @@ function renderAfter() {
 
 // ---- Functions that control playback ----------------------------------------
 
-// This set holds the ids of the cluster's panels that are scrolled into view. Playback waits until
-// the user can see at least one of them.
+// Playback waits while the cluster is scrolled out of view. This set holds the ids of the visible
+// HTML elements that show the cluster.
 const inSight = new Set(['stage']);
 const isSeen = () => !document.hidden && inSight.size > 0;
 
@@ -271,8 +273,8 @@ function run() {
     pause();
   } else {
     if (lessonHere() && isAtEnd()) look(0);
-    // Playback can overwrite the text in the scenario editor. If the user has left an invalid edit
-    // there, save it so that Undo can restore it.
+    // The two texts differ only if the user's latest edit of the scenario is invalid. Playback can
+    // overwrite that edit, so save it for Undo.
     if (story !== played) former.push([story, view.position, ticks]);
     Object.assign(time, {isRunning: true, due: 0, isReplay: view.position < whole.end});
     goOnIn(0);

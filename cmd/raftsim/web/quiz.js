@@ -1,7 +1,7 @@
 // quiz.js - shows a scenario's quiz questions (recording/quiz.h), and hides whatever would reveal a
 // solution early.
 
-// This map records which choice the user picked for each question id. Choices are counted from 1.
+// The user's answers, as a map from question id to the number of the chosen answer (from 1).
 const answered = new Map();
 // True if the user asked to see the scenario's text and diagram, which reveal the quiz
 // answers.
@@ -17,8 +17,9 @@ const withAnswers = ({title, questions}) => questions.map((question) => {
 const isOpen = ({given, known}) => !given && view.position < known;
 const hidesEnd = () => !isSpoiled && withAnswers(whole).some(isOpen);
 
-// Returns the number of the event that reveals the solution to a quiz question. Normally that is
-// event number `known`. For a question about a vote, it is the event at which the server voted.
+// Returns the point in the scenario to jump to after the user answers a quiz question. Usually that
+// is `known`, where the scenario checks the answer. A vote may have been cast earlier, so a
+// question about a vote jumps to that moment.
 function reasonOf({asked, known, what}) {
   const [, id] = /^S(\d+)\.vote$/.exec(what) || [];
   const voteAt = (event) => simulator.look(event).servers[id - 1].vote;

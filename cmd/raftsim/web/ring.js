@@ -1,19 +1,7 @@
 // ring.js - draws a cluster, simulated or real, as a ring of servers with messages in flight. Text
 // from users is inserted as text, never as HTML.
 //
-// The input is an object with the four fields below. Unknown values are omitted.
-//
-// `servers` is a list of {id, name, role, term, timer, of, votes, voters}. A server's timeout lasts
-// `of` ticks, and `timer` of them are left. Simulated servers also have `incomingSnapshot` and the
-// fields from membershipOf().
-//
-// `links` is a list of {from, to, cut}.
-//
-// `client` is {server, asked, told, isRead, value, isStale}. The request is in `asked`, and its
-// outcome so far is in `told`.
-//
-// `messages` is a list of {key, from, to, look, label, text, description, at, perTick}. `look` is a
-// CSS class. A message's position `at` goes from 0 to 1, and grows by `perTick` each tick.
+// The comment on Ring.draw() describes the data to pass in.
 
 // Messages move at 20 frames per second. Their animations are synchronized, so that one
 // repaint by the browser serves all of them.
@@ -92,6 +80,24 @@ class Ring {
     byId(id).append(element('svg', {viewBox: `0 0 ${RING.width} ${RING.height}`, role: 'group'}, ...this.layers));
   }
 
+  // Draws `cluster`, an object with the four fields below. Omit any value that is unknown.
+  //
+  // servers: a list of {id, name, role, term, timer, of, votes, voters}
+  //   timer    the ticks left until the server times out
+  //   of       the full length of that timeout, in ticks
+  //   Simulated servers also have `incomingSnapshot` and the fields from membershipOf().
+  //
+  // links: a list of {from, to, cut}
+  //   cut      true if the link drops messages, false if it holds them back
+  //
+  // client: {server, asked, told, isRead, value, isStale}
+  //   asked    the client's request, such as "x=1"
+  //   told     the outcome so far: 'nothing', 'done', 'refused' or 'unknown'
+  //
+  // messages: a list of {key, from, to, look, label, text, description, at, perTick}
+  //   look     the message's CSS class
+  //   at       its position, from 0 at the sender to 1 at the receiver
+  //   perTick  how much `at` grows in each tick
   draw(cluster, ms = 0) {
     const [links, client, servers, messages] = this.layers;
     this.cluster = cluster;

@@ -21,18 +21,19 @@ let played = FIRST;
 let whole;
 // The cluster state on display, as printed by web_view.c.
 let view;
-// How far playback has got into the current `run` command, in ticks. It is 0 for a command that is
-// shown in a single step.
+// A scenario command such as `run 10 delay=2` is played one tick at a time. This variable counts
+// the ticks played so far. It is 0 during other commands.
 let ticks = 0;
 // The undo stack. Each element saves a scenario's text and the playback position in it, as the
 // arguments for change().
 const former = [];
 
-// Classifies the scenario's commands. checks[i] is true if command i only checks the cluster's
-// state.
+// Classifies the scenario's commands, and returns two arrays indexed by command number.
 //
-// A "flow" is a command that is played tick by tick, such as `run 10 delay=2`. If command i is one,
-// flows[i] holds its line number and its two arguments. Otherwise flows[i] is null.
+// checks[i] is true if command i only checks the cluster's state, as `expect` does.
+//
+// flows[i] is {line, ticks, delay} if command i has the form `run TICKS delay=DELAY`, and null
+// otherwise.
 function readEvents(text, {lines}) {
   const source = text.split('\n'), events = lines.map((line) => (source[line - 1] || '').trim());
   return {checks: events.map((event) => /^(with(out)?: *)?(expect|violates)/i.test(event)), flows: events.map((event, i) => {
@@ -69,7 +70,7 @@ function load(text, event = LAST, count = MOST_TICKS) {
     played = text;
     whole = {...seen, ...readEvents(text, seen)};
     look(Math.min(event, whole.end), count);
-  // The new scenario is unusable. Calling look() reloads the old one at the same position.
+  // The new scenario is unusable, so go back to what was on display before.
   } else if (view) look(view.position, ticks || undefined);
   return seen.error || '';
 }
@@ -117,8 +118,8 @@ function happen(line) {
 // scenario's last line.
 function undo() {
   const [text, event, count] = former.pop() || [story.trimEnd().replace(/[^\n]*$/, '')];
-  // change() adds to the undo stack if `text` differs from `story`. Make them equal to prevent
-  // that.
+  // Make the restored text current before calling change(). Otherwise change() would see a new
+  // edit, and push it onto the undo stack.
   story = text;
   change(text, event, count);
 }
@@ -152,8 +153,9 @@ function goOn() {
   }
 }
 
-// Returns true if playback should skip this event. Playback skips checks such as `expect`, and all
-// events in a lesson (lesson.js). However, it never skips an event that has commentary.
+// Returns true if playback should pass this event without stopping. Playback always stops at an
+// event with a caption (a `say` line). Ordinary scenarios also stop at every other event except
+// checks such as `expect`. Lessons (lesson.js) stop only at captions.
 const isSilent = (event) => (whole.checks[event] || Boolean(lessonHere())) && !whole.told.some(([at, verb]) => at === event && verb === 'say');
 const isStop = () => view.position === 0 || view.position === whole.end || !isSilent(view.position);
 
@@ -172,9 +174,11 @@ const scenarios = new Map(); // the text of each built-in scenario, by name
 const titleOf = (name) => /^title +(.*)/m.exec(scenarios.get(name))?.[1];
 const nameHere = () => [...scenarios.keys()].find((name) => scenarios.get(name) === played);
 
-// The view that the page shows: 'live' for the real cluster, 'figure' for the list of Raft rules,
-// or '' for the simulator. 'embed' is the simulator inside another page. The value also appears in
-// the URL, after "&".
+// The view that the page shows, which also ends the URL, as in #fig8@20&figure. It is one of:
+//   ''        the simulator
+//   'embed'   the simulator, embedded in another page
+//   'live'    the real cluster
+//   'figure'  the list of Raft rules
 let part = '';
 
 // Returns the URL fragment for the scenario and event on display. A built-in scenario appears by
@@ -193,7 +197,8 @@ function readLink() {
   if (!text) return undefined;
   const known = scenarios.get(text), named = known || decodeLink(text);
   if (named === undefined || (!named.endsWith('\n') && simulator.play(named))) {
-    // The link was cut short. Keep its complete lines, and return an error message with them.
+    // The URL holds a scenario's text, but has been truncated. Load the scenario's complete lines,
+    // and report the problem.
     const left = decodeLink(/^.*%0A|/i.exec(text)[0]);
     return {text: left || FIRST, problem: `This link is incomplete: ${left ? 'the end of its scenario' : 'its scenario'} is missing. Check that you copied the whole link.`};
   }
@@ -205,11 +210,11 @@ function readLink() {
 
 // ---- Functions that save state across reloads -------------------------------
 
-// This variable holds the URL fragment that the page last put in the address bar. Users share that
-// URL, so private state such as quiz answers goes into sessionStorage instead.
+// The URL fragment that the page last put in the address bar is kept here. After a reload, it shows
+// whether the saved playback state belongs to the page's URL.
 let address = location.hash;
-// The page's previous URL fragment. Saved state is restored only if it matches the URL. We accept
-// this older URL too, because a reload can race with an update of the URL.
+// The URL fragment before the last update. If the user reloads just as the page updates its URL,
+// the browser loads this older one. The playback state must be restored then too.
 let previousAddress = address;
 
 function showLink() {
@@ -219,6 +224,8 @@ function showLink() {
   byId('whole').href = linkHere();
 }
 
+// Saves the playback state in sessionStorage. Users share the page's URL, so private state such as
+// quiz answers must not go there.
 function save() {
   const all = {address, previousAddress, text: story, event: view.position, count: ticks, former: former.slice(-30),
     answered: [...answered], reached: [...reached], isRunning: time.isRunning};

@@ -196,8 +196,9 @@ static void put_sentences(FILE *out, const struct timeline *timeline)
     fputc(']', out);
 }
 
-/* Prints the JSON field "ways", which the web UI animates. It lists the message
- * traffic and role changes during the current scenario command, in order. */
+/* Prints a JSON array of what happened during the current scenario command:
+ * messages sent, delivered or lost, and role changes. The web UI animates these
+ * items in order. */
 static void put_ways(FILE *out, const struct timeline *timeline)
 {
     enum { MAX_EVENTS = 200 };
@@ -213,11 +214,13 @@ static void put_ways(FILE *out, const struct timeline *timeline)
             event->state == NULL) {
             continue;
         }
-        /* Each item is an array. Sending a message is just [message number]. */
+        /* Print the event as a JSON array that begins with the message's
+         * number. For a message being sent, that is all: [7]. */
         fprintf(out, "%s[%llu", separator, (ull)event->number);
         separator = ",";
         if (event->state != NULL) {
-            /* A server's change of state is [0, server id, role, term]. */
+            /* Print a role change as a JSON array, such as [0,2,"leader",5]
+             * when S2 leads term 5. The 0 means that no message is involved. */
             fprintf(out, ",%zu,\"%s\",%llu", event->server_index + 1,
                     server_state_role_text(event->state),
                     (ull)event->state->current_term);
@@ -251,8 +254,9 @@ static void put_lines(FILE *out, const struct timeline *timeline)
 
         at += at < timeline->event_count && timeline->first_lines[at + 1] == i;
         if (event->verb == SCENARIO_MARK || event->verb == SCENARIO_SAY) {
-            /* Print [n, "mark" or "say", text], where the text follows command
-             * number n in the scenario. */
+            /* Print a heading (`mark`) or a comment (`say`) as a JSON array.
+             * For example, [3,"say","Hello"] is a comment that follows the
+             * scenario's third command. */
             fprintf(out, "%s[%zu,\"%s\",", separator, at,
                     scenario_verb_text(event->verb));
             escape_json(out, event->words[0]);
@@ -263,13 +267,10 @@ static void put_lines(FILE *out, const struct timeline *timeline)
     fputc(']', out);
 }
 
-/* Prints each moment at which a server gained or lost leadership, as a JSON
- * array:
- *
- * - the number of the scenario command that was running
- * - how many ticks that command had run for
- * - the server's id
- * - the server's term, or 0 if it lost leadership */
+/* Prints a JSON list with one item for each time that a server gained or lost
+ * leadership. For example, the item [4,10,2,3] means: during scenario command
+ * 4, after 10 ticks, S2 became the leader of term 3. A term of 0 means that the
+ * server lost leadership. */
 static void put_leads(FILE *out, const struct recording *recording)
 {
     fputs(",\"led\":[", out);

@@ -14,8 +14,9 @@
 struct web_view {
     struct scenario *scenario; /* NULL until a scenario is played */
     struct timeline timeline;
-    /* True if the simulation has run extra ticks that `scenario` does not
-     * record. The next web_view_play() must then start from the beginning. */
+    /* True if web_view_advance_and_print() ran ticks that it could not add to
+     * the scenario's last command. The simulation then no longer matches the
+     * scenario, so web_view_play() must start over. */
     bool is_ahead;
 };
 
@@ -38,10 +39,10 @@ void web_view_print(FILE *out, struct web_view *web_view, size_t position,
                     size_t max_entries);
 
 /* Runs the cluster for `ticks` more ticks, and prints its state like
- * web_view_print(). Activity from earlier ticks is left out.
+ * web_view_print(). The output describes only what happened in the new ticks.
  *
- * The scenario must end with a command that lets time pass, such as `run 10
- * delay=2`. This function lengthens that command. */
+ * The scenario must end with a `run` command, which is updated to match. For
+ * example, 3 more ticks turn `run 10 delay=2` into `run 13 delay=2`. */
 void web_view_advance_and_print(FILE *out, struct web_view *web_view,
                                 uint64_t ticks, size_t max_entries);
 

@@ -1,8 +1,8 @@
 // without.js - lets the user turn off one of Raft's rules, and searches random scenarios for a
 // resulting safety violation (Figure 3 of the Raft paper).
 
-// The search is offered only for these rules, because it soon finds a violation when one of them is
-// off. raft/rules.h explains the names.
+// The Raft rules for which the page offers to search for a safety violation. With one of these
+// rules turned off, random scenarios soon find a violation. raft/rules.h explains the names.
 const SEARCHABLE = ['RV_2', 'CND_2', 'UP_1', 'LDR_4', 'CM_1', 'PS_1', 'AE_1', 'AE_2', 'AE_3'];
 // Matches the scenario option that turns a Raft rule off (without=RULE) or on (with=RULE). The
 // groups capture the start of the line, the word "with" or "without", and the rule's name.
