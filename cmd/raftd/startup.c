@@ -13,7 +13,7 @@
 
 /* The NUL-terminated HTML of the web UI, served at GET /. The Makefile
  * generates it from cmd/raftsim/web/. */
-extern const unsigned char page_html[];
+extern const char page_html[];
 
 const struct server_advice raftd_advice = {
     .address_setting = "-raddr",
@@ -61,7 +61,7 @@ static int open_http(struct raftd *raftd, const char *listen,
         .backup = raftd_backup_source(raftd),
         .version = VERSION,
         .lab = options->lab ? &raftd->injector.lab : NULL,
-        .page = (const char *)page_html};
+        .page = page_html};
     enum http_start_error failure;
     char error[256] = "";
 

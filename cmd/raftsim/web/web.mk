@@ -21,17 +21,17 @@ $(B)/page.html: $(wildcard $(PAGE)/* tests/scenarios/*.raft docs/labs.md) \
 	$(call SAY,PAGE)
 	$(Q)sh $(PAGE)/assemble.sh $(PAGE)/core.wasm > $@
 
-# Turns page.html into a C array, which raftd serves at `GET /`. The appended <template>
+# Turns page.html into a C string, which raftd serves at `GET /`. The appended <template>
 # tag tells the page's scripts that the page came from raftd, not from a local file.
 $(B)/page.c: $(B)/page.html
-	$(Q){ echo 'extern const unsigned char page_html[];'; \
-		echo 'const unsigned char page_html[] = {'; \
+	$(Q){ echo 'extern const char page_html[];'; \
+		echo 'const char page_html[] ='; \
 		{ cat $< && echo '<template id="live"></template>'; } | \
-		od -An -v -tu1 | awk '{ gsub(/[0-9]+/, "&,"); print }'; \
-		echo '0};'; } > $@
+		od -An -v -to1 | tr -s ' ' '\\' | sed 's/\\$$//; s/.*/"&"/'; \
+		echo ';'; } > $@
 $(B)/page.o: $(B)/page.c
 	$(call SAY,CC)
-	$(Q)$(CC) $(ALL_CFLAGS) -c -o $@ $<
+	$(Q)$(CC) $(ALL_CFLAGS) -Wno-overlength-strings -c -o $@ $<
 
 ##@ Build
 page-core: ## recompile core.wasm after a change to the core or the simulator
