@@ -276,7 +276,7 @@ $(B)/packages-portable: RAFT_DEPS = install
 portable-musl portable-arm64: $(FETCHED)/transcripts
 
 portable-macos: export ZIG_GLOBAL_CACHE_DIR = $(FETCHED)/cache
-portable-macos:
+portable-macos: $(FETCHED)/zig
 	$(ELSEWHERE) B=$(B)/macos CC='$(FETCHED)/zig cc -target aarch64-macos' \
 		AR='$(FETCHED)/zig ar' OPENSSL_LIBS='$$(B)/openssl.o' \
 		VARIANT_FLAGS='-fno-sanitize=undefined -Werror' all objects
@@ -292,6 +292,9 @@ portable-musl:
 
 portable-arm64:
 	+@B='$(B)' MAKE='$(MAKE)' CROSS='$(CROSS)' sh tests/e2e/platforms/lab.sh $(FETCHED)/transcripts
+
+$(FETCHED)/zig:
+	@sh tests/e2e/platforms/find_zig.sh $(FETCHED)
 
 $(SOURCES)/civetweb.c: tests/e2e/platforms/fetch.sh
 	@sh $< $(FETCHED)
