@@ -32,7 +32,7 @@ if [[ ! -x $previous ]]; then
     mkdir -p "$B/previous/$LAST"
     git archive "$LAST" | tar -x -C "$B/previous/$LAST"
     env -u MAKEFLAGS -u MAKELEVEL make -s -C "$B/previous/$LAST" B=build \
-        build/raftd >"$work/build" 2>&1 ||
+        OPTIMIZE=-O0 build/raftd >"$work/build" 2>&1 ||
         { cat "$work/build"; fail "the last version does not build"; }
 fi
 

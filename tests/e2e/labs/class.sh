@@ -7,6 +7,7 @@
 set -eu
 
 : "${B:=build}"
+export CFLAGS=-Werror # the same flags as labs.sh, so that its build of the lab is reused
 class=$B/class
 failed=0
 
@@ -15,7 +16,8 @@ for lab in 1 2; do
     mkdir -p "$class"
     perl tests/e2e/labs/hand_in.pl "$lab" "$class" "${1:-.}" >"$class.expected"
     [[ -s $class.expected ]] || continue
-    "${MAKE:-make}" --no-print-directory -s grade N="$lab" FROM="$class/*" JSON=1 \
+    "${MAKE:-make}" --no-print-directory -s -o "$B/raftsim" \
+        grade N="$lab" FROM="$class/*" JSON=1 \
         >"$class.graded" 2>"$class.said" || cat "$class.said"
     echo "Lab $lab"
     perl tests/e2e/labs/judge.pl "$class.expected" "$class.graded" || failed=1

@@ -46,7 +46,8 @@ sed 's/ >= / < /' raft/election.c | hand_in own/election.c
 odd=$'=1+"a"\\\001'
 mkdir "$class/$odd"
 
-"$MAKE" --no-print-directory -s grade N=1 JSON=1 FROM="$class/*" >"$class.json" 2>"$class.said"
+"$MAKE" --no-print-directory -s -o "$B/raftsim" \
+    grade N=1 JSON=1 FROM="$class/*" >"$class.json" 2>"$class.said"
 
 check "a browser's name" row_has browser './election (1).c was graded as election.c'
 check "an editor's name" row_has editor './election.c.txt was graded as election.c'

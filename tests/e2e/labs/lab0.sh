@@ -63,7 +63,8 @@ solution_with 'while (command == 43 && s->last_index == 2) { fflush(stdout); }' 
 echo "#include \"$PWD/$solution\"" | hand_in includes-the-solution
 
 echo "Lab 0"
-"$MAKE" --no-print-directory -s grade N=0 FROM="$class/*" >"$class.graded" 2>"$class.errors" ||
+"$MAKE" --no-print-directory -s -o "$B/raftsim" \
+    grade N=0 FROM="$class/*" >"$class.graded" 2>"$class.errors" ||
     { cat "$class.errors" && exit 1; }
 sed "s|^$class/|  |" "$class.graded"
 

@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # labs.sh - grades a made-up class for each lab, and checks the points. The submissions are
 # correct solutions in various formats, known bugs, broken code and attempts to cheat.
-#   labs.sh [MISTAKES]     use at most this many known bugs per lab, and test the broken and
-#                          cheating submissions only in lab 1; by default, test everything
+#   labs.sh          grades every kind of submission in every lab
+#   labs.sh BUGS     a quick run, with at most this many known bugs per lab; only lab 1
+#                    gets the unusual formats, the broken code and the attempts to cheat
 # Environment: B, MAKE.
 set -eu
 
@@ -31,7 +32,7 @@ hand_in() { # folder [from]
     done
 }
 
-# Creates the correct submissions. Debugging output and helper functions shared between
+# Creates a correct submission. Debugging output and helper functions shared between
 # files must not cost points.
 hand_in_right() {
     local first=${files%% *}
@@ -42,6 +43,11 @@ int mine(void);
 static void __attribute__((constructor)) print(void) { printf("term: %d\n", mine()); }
 END
     echo 'int mine(void) { return 1; }' >>"$class/right/${first##*/}"
+}
+
+# Creates a correct submission in an unusual format, and one without rule() annotations.
+hand_in_variants() {
+    local file
     # A submission from Windows, with a header that the student added.
     hand_in "right, Äö/Lab/SRC"
     for file in "$class/right, Äö/Lab/SRC"/*; do
@@ -120,8 +126,10 @@ judge() { # name points of breaks
     esac
 }
 
+# -o keeps make from recompiling the reference simulator because CFLAGS differs.
 grade() {
-    "${MAKE:-make}" --no-print-directory -s grade N="$number" FROM="$class/*" \
+    "${MAKE:-make}" --no-print-directory -s -o "$B/raftsim" \
+        grade N="$number" FROM="$class/*" \
         2>"$B/labs.said"
 }
 
@@ -135,7 +143,13 @@ for number in 1 2 3 4 5 6 7; do
     hand_in_right
     case $number in [123]) later='[67D]' ;; 4) later='[6D]' ;; *) later=D ;; esac
     hand_in_mistakes "$later"
-    ((number > 1 && most < 1000)) || hand_in_others
+    if ((number == 1 || most == 1000)); then
+        hand_in_variants
+        hand_in_others
+    fi
+    # Each endless submission uses up the CPU time limit of every test. A quick run keeps
+    # only "bad loops".
+    ((most == 1000)) || rm -rf "$class/bad "{jumps,eats,prints}
     echo "Lab $number"
     grade >"$B/labs.graded"
     while IFS= read -r line; do

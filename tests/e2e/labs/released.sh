@@ -104,7 +104,8 @@ solve_lab 2 "$work/class/lab2-wrong"
 edit "$work/class/lab2-wrong/raft/commit.c" 's/n) == r->current_term/n) <= r->current_term/'
 
 for number in 1 2 3 4 5 6 7; do
-    "$MAKE" --no-print-directory -s grade N="$number" FROM="$work/class/lab$number-*" \
+    "$MAKE" --no-print-directory -s -o "$B/raftsim" \
+        grade N="$number" FROM="$work/class/lab$number-*" \
         >"$work/graded" 2>"$work/errors" || fail "make grade N=$number: $(<"$work/errors")"
     sed "s|^$work/class/|  |" "$work/graded"
     same "points in lab $number" "$(sed "s|^$work/class/||" "$work/graded" | awk '{ print $1, $2 }')" \

@@ -71,8 +71,12 @@ go_there() {
     } >apt.log 2>&1 || fail "$(<apt.log)"
     git clone -q raft.bundle raft
     cd raft
-    bash tests/e2e/platforms/newcomer.sh commands
-    if [[ $(id -u) == 0 ]]; then
+    if [[ $(id -u) != 0 ]]; then
+        bash tests/e2e/platforms/newcomer.sh commands
+    else
+        # As root, `make test` installs the libraries and builds. The tests themselves
+        # run only in the second pass, which has no privileges.
+        bash tests/e2e/platforms/newcomer.sh commands RUN_TESTS=true
         echo "newcomer: once more, not as root"
         chown -R nobody .
         setpriv --reuid=nobody --regid=nogroup --clear-groups env HOME="$PWD" \
@@ -82,11 +86,11 @@ go_there() {
     [[ ! -e ../built ]] || cp -R --preserve=timestamps,links build/. ../built
 }
 
-first_commands() {
+first_commands() { # arguments for `make test`
     local cluster said
     export no_proxy='*'
     make raftsim # a compiler is enough
-    make test
+    make test "$@"
     make cluster >cluster.log 2>&1 &
     cluster=$!
     # shellcheck disable=SC2064 # as it is now
@@ -108,7 +112,7 @@ first_commands() {
 
 case ${1:-} in
 there) go_there ;;
-commands) first_commands ;;
+commands) first_commands "${@:2}" ;;
 *)
     cd "$(dirname "$0")/../../.."
     make_machine
