@@ -100,10 +100,11 @@ static int respond_to_civetweb_error(struct mg_connection *connection,
                       "unknown method: use GET, HEAD, POST, PUT or DELETE, in "
                       "upper case");
     } else {
-        respond_error(&request, status,
-                      "not a request this server reads: the request is "
-                      "malformed. In a path, encode a space as %20 and each "
-                      "non-ASCII byte as %XX (\xc3\xb6 is %C3%B6)");
+        respond_error(
+            &request, status,
+            "not a request this server reads: the request is "
+            "malformed. In the path, write a space as %20, and percent-encode "
+            "non-ASCII characters (write \xc3\xb6 as %C3%B6)");
     }
     return 0;
 }

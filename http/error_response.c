@@ -280,7 +280,7 @@ int respond_redirect(struct http_request *request, const char *leader_http)
         "http://%s (%s)",
         leader_http,
         request->auth_enabled
-            ? "curl --location-trusted follows the redirect with the token"
+            ? "use curl --location-trusted to resend your access token there"
             : "curl -L follows the redirect");
     const int status = send_error(
         request, &(struct http_response){.status = 307, .location = location},
@@ -292,13 +292,13 @@ int respond_redirect(struct http_request *request, const char *leader_http)
 
 int respond_outcome_unknown(struct http_request *request, const char *reason)
 {
-    char detail[160];
+    char detail[192];
 
     (void)snprintf(detail, sizeof(detail), "%s%s", reason,
                    request_is_read(request)
                        ? ""
-                       : ": it may or may not happen. A write with an "
-                         "Idempotency-Key can be sent again safely");
+                       : ": the change may or may not happen. Retrying is safe "
+                         "if the write has an Idempotency-Key header");
     return respond_error(request, 504, detail);
 }
 
@@ -342,16 +342,16 @@ int respond_failure(struct http_request *request,
     case REQUEST_SUPERSEDED:
         return respond_error(
             request, 503,
-            "another leader took over: the leader changed before the request "
-            "was committed, so nothing was done; try again");
+            "another leader took over: the new leader discarded this request, "
+            "so nothing was done; try again");
     case REQUEST_STOPPING:
         return respond_error(request, 503, "shutting down: nothing was done");
     case REQUEST_CONFLICT:
         return respond_error(
             request, 409,
-            reason_or(outcome, "another such request is under way: the request "
-                               "conflicts with an operation in progress, so "
-                               "nothing was done; try again later"));
+            reason_or(outcome,
+                      "another such request is under way: nothing was done; "
+                      "try again when the earlier request has finished"));
     case REQUEST_UNREACHABLE:
         return respond_error(
             request, 502,
@@ -370,8 +370,7 @@ int respond_failure(struct http_request *request,
          * requests. If a bug leads here, the client gets a 500. */
         break;
     }
-    return respond_error(
-        request, 500,
-        "an outcome nobody expects: the request ended with an unexpected "
-        "result. This is a bug in the server; please report it");
+    return respond_error(request, 500,
+                         "an outcome nobody expects: this is a bug in the "
+                         "server; please report it");
 }

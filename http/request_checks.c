@@ -368,8 +368,8 @@ static const char *check_lines(const struct mg_request_info *info)
         const char *after_colon = name + strlen(name) + 1;
 
         if (name != line) {
-            return "each line of the head must end in CR LF: a request line or "
-                   "header ends in a bare LF";
+            return "each line of the head must end in CR LF: this request has "
+                   "a line that ends in LF alone";
         }
         if (value > after_colon && *after_colon == 0) {
             return "there must be no blank before the colon of a header: "

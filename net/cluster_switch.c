@@ -68,8 +68,8 @@ const char *net_switch_send_request(struct net *net, struct net_peer *peer)
 const char *net_switch_on_declined(struct net_peer *peer)
 {
     peer->declined = true;
-    return "the peer belongs to another cluster, and declined to leave it and "
-           "join this one";
+    return "the peer cannot be added, because it belongs to another cluster "
+           "and declined to leave";
 }
 
 /* ---- When another cluster wants to add this server as a member ----------- */

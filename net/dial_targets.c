@@ -106,10 +106,10 @@ void net_set_targets(struct net *net, const struct net_target *targets,
     struct net_peer *old[NET_MAX_PEERS];
 
     if (count > NET_MAX_PEERS) {
-        net_log(
-            net,
-            "not connecting to some peers count=%zu reason=\"too many peers\"",
-            count - NET_MAX_PEERS);
+        net_log(net,
+                "not connecting to some peers count=%zu reason=\"these peers "
+                "exceed the limit on connections\"",
+                count - NET_MAX_PEERS);
         count = NET_MAX_PEERS;
     }
     memcpy(old, net->peers, sizeof old);

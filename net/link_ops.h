@@ -13,12 +13,12 @@ enum { NET_LINK_INBOUND = -1 };
 
 /* Reasons to close a connection whose TLS handshake failed. They mean that a
  * server is misconfigured, so net/ logs them as warnings. */
-#define NET_LINK_PEER_WITHOUT_TLS                                           \
-    "the peer does not use TLS: check that you gave its Raft address, not " \
-    "its HTTP address"
-#define NET_LINK_NO_COMMON_KEY                                                 \
-    "no TLS key in common: both servers' --secrets files need the same 'link " \
-    "KEY' line"
+#define NET_LINK_PEER_WITHOUT_TLS \
+    "the peer does not use TLS. " \
+    "You may have given its HTTP address, not its Raft address"
+#define NET_LINK_NO_COMMON_KEY \
+    "no TLS key in common. "   \
+    "Put the same 'link KEY' line in both servers' --secrets files"
 
 /* The operations of an encryption layer, such as TLS. Only the thread that owns
  * the struct net calls them. */

@@ -7,9 +7,9 @@
 #include <limits.h>
 #include <stdlib.h>
 
-_Static_assert(sizeof(fd_set) * CHAR_BIT == FD_SETSIZE,
-               "unsupported platform: this file needs an fd_set to be exactly "
-               "FD_SETSIZE bits, so that an array of them forms one bitmap");
+_Static_assert(
+    sizeof(fd_set) * CHAR_BIT == FD_SETSIZE,
+    "unsupported platform: fd_set must be exactly FD_SETSIZE bits long");
 
 void net_select_clear(struct net_select_set *set)
 {

@@ -26,9 +26,8 @@ static void check_state(const struct raft *r)
 {
     const raft_index last_index = raft_log_last_index(&r->log);
 
-    raft_assert_or(
-        r->last_applied <= r->applying_index,
-        "last_applied is beyond the entries given to the state machine");
+    raft_assert_or(r->last_applied <= r->applying_index,
+                   "last_applied must not exceed applying_index");
     raft_assert_or(r->applying_index <= r->commit_index,
                    "an uncommitted entry was given to the state machine");
     raft_assert_or(r->commit_index <= last_index,
@@ -61,9 +60,9 @@ static void check_snapshot(const struct raft *r)
                    "the snapshot covers entries that have not been applied");
     raft_assert_or(raft_log_has(&r->log, s->last_index, s->last_term),
                    "the log conflicts with the snapshot's last entry");
-    raft_assert_or(s->config.index <= s->last_index,
-                   "the snapshot's configuration comes from an entry that the "
-                   "snapshot does not cover");
+    raft_assert_or(
+        s->config.index <= s->last_index,
+        "a snapshot's configuration must not be newer than its last entry");
     raft_assert_or(r->receiving.bytes_stored <= r->receiving.file_bytes,
                    "received more bytes than the snapshot contains");
 }

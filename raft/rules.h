@@ -34,7 +34,7 @@ enum raft_rule_kind {
   X(ALL_1, "Fig2:ALL.1", ACT,   "Entries up to commit_index are applied to the state machine, in order.") \
   X(ALL_2, "Fig2:ALL.2", GUARD, "A server that sees a higher term in any message adopts that term and becomes a follower.") \
   X(FLW_1, "Fig2:FLW.1", ACT,   "A server responds to requests from candidates and leaders.") \
-  X(FLW_2, "Fig2:FLW.2", GUARD, "If an election timeout passes with no leader heard and no vote granted, a follower becomes a candidate.") \
+  X(FLW_2, "Fig2:FLW.2", GUARD, "A follower that neither hears from a leader nor grants a vote for an election timeout becomes a candidate.") \
   X(CND_1, "Fig2:CND.1", ACT,   "A candidate increments its term, votes for itself, resets its timer and sends RequestVote to all.") \
   X(CND_2, "Fig2:CND.2", GUARD, "A candidate becomes leader when, and only when, it has votes from a majority.") \
   X(CND_3, "Fig2:CND.3", ACT,   "A candidate that receives AppendEntries from the new leader becomes a follower.") \
@@ -58,17 +58,17 @@ enum raft_rule_kind {
   X(UP_1,  "Sec541:UP.1",GUARD, "A candidate's log must be as up to date as the voter's: compare the last entries' terms, then the lengths.") \
   X(CM_1,  "Sec542:CM.1",GUARD, "A leader never commits an earlier term's entry by counting replicas.") \
   X(MB_1,  "Sec6:MB.1",  ACT,   "A server uses the latest configuration in its log, whether or not it is committed.") \
-  X(MB_2,  "Sec6:MB.2",  GUARD, "Before a membership change, the previous change and an entry from the leader's term must be committed.") \
+  X(MB_2,  "Sec6:MB.2",  GUARD, "A leader starts a membership change only after committing the previous change and an entry of its own term.") \
   X(MB_3,  "Sec6:MB.3",  ACT,   "New servers receive the log as non-voting learners until they have caught up.") \
   X(MB_4,  "Sec6:MB.4",  GUARD, "Learners become voters only after a catch-up round shorter than an election timeout (dissertation 4.2.1).") \
   X(MB_5,  "Sec6:MB.5",  ACT,   "The leader appends C_old,new. In joint consensus, decisions need majorities of both configurations.") \
   X(MB_6,  "Sec6:MB.6",  GUARD, "The leader appends C_new only after C_old,new is committed.") \
   X(MB_7,  "Sec6:MB.7",  GUARD, "A leader that is not in C_new steps down once C_new is committed.") \
   X(MB_8,  "Sec6:MB.8",  GUARD, "A server that believes a current leader exists ignores RequestVote, including its term.") \
-  X(MB_9,  "Sec6:MB.9",  ACT,   "The leader removes non-voting learners after a failed or interrupted membership change. (Not in the paper.)") \
+  X(MB_9,  "Sec6:MB.9",  ACT,   "The leader removes the learners that a failed or interrupted membership change added. (Not in the paper.)") \
   X(SN_1,  "Sec7:SN.1",  ACT,   "Once a snapshot is durable, the entries it covers may be deleted. Its last index and term are kept.") \
   X(SN_2,  "Sec7:SN.2",  GUARD, "If a follower needs an entry that has been compacted, the leader sends its snapshot.") \
-  X(SN_3,  "Sec7:SN.3",  ACT,   "For the first entry after a snapshot, the consistency check takes last_included_term as the previous term.") \
+  X(SN_3,  "Sec7:SN.3",  ACT,   "For the first entry after a snapshot, prev_log_term is the snapshot's last_included_term.") \
   X(IS_1,  "Fig13:IS.1", GUARD, "InstallSnapshot from an older term is rejected.") \
   X(IS_2,  "Fig13:IS.2", GUARD, "Only the first chunk (offset 0) starts a new snapshot file.") \
   X(IS_3,  "Fig13:IS.3", GUARD, "A chunk is written at its offset, but only if it directly follows the bytes already stored.") \
@@ -82,15 +82,15 @@ enum raft_rule_kind {
   X(CL_3,  "Sec8:CL.3",  ACT,   "A new leader appends a no-op entry, to find out which entries are committed.") \
   X(CL_4,  "Sec8:CL.4",  GUARD, "A read waits until a majority acknowledges heartbeats sent after the read arrived (ReadIndex).") \
   X(CL_5,  "Sec8:CL.5",  GUARD, "A read waits until an entry from the leader's own term is committed.") \
-  X(LE_1,  "D3.8:LE.1",  ACT,   "If a follower loses acknowledged entries, the leader resets the follower's match_index. (Not in the paper.)") \
+  X(LE_1,  "D3.8:LE.1",  ACT,   "If a follower's disk loses acknowledged entries, the leader sets its match_index to 0. (Not in the paper.)") \
   X(TR_1,  "D3.10:TR.1", ACT,   "To transfer leadership, the leader stops writes, brings its successor up to date, and sends it TimeoutNow.") \
   X(TR_2,  "D3.10:TR.2", ACT,   "A server that receives TimeoutNow starts an election without waiting for its timer.") \
   X(TR_3,  "D3.10:TR.3", ACT,   "A leadership transfer that takes longer than an election timeout is aborted.") \
   X(CQ_1,  "D6.2:CQ.1",  GUARD, "A leader that has not heard from a majority for an election timeout steps down (CheckQuorum).") \
   X(LS_1,  "D6.4:LS.1",  GUARD, "A leader serves reads without heartbeats only during a lease: a majority's promise to elect no one else.") \
-  X(LS_2,  "D6.4:LS.2",  ACT,   "A restarted server does not vote until the leader's read lease is sure to have expired. (Not in the paper.)") \
+  X(LS_2,  "D6.4:LS.2",  ACT,   "A restarted server waits before voting, in case it had promised a leader a read lease. (Not in the paper.)") \
   X(PV_1,  "D9.6:PV.1",  ACT,   "Before it increments its term, a server asks the others whether they would vote for it (PreVote).") \
-  X(PV_2,  "D9.6:PV.2",  GUARD, "A server grants a PreVote only for a newer term and an up-to-date log, and only once its own vote is saved.") \
+  X(PV_2,  "D9.6:PV.2",  GUARD, "A server grants a PreVote only for a term above its own and an up-to-date log, and not while saving a vote.") \
   X(PV_3,  "D9.6:PV.3",  GUARD, "A server starts the real election only after it has pre-votes from a majority.") \
   X(FC_1,  "D10.2:FC.1", GUARD, "Flow control limits the unacknowledged entries in flight to each follower.") \
   X(ES,    "Fig3:ES",    PROPERTY, "Election Safety: at most one leader can be elected in a term.") \

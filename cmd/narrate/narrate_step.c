@@ -200,8 +200,10 @@ static void narrate_vote(const struct step *step)
                 from);
     } else if (has_rule(step, RV_1, true) || has_rule(step, PV_2, false)) {
         NARRATE(step, SENTENCE_MINOR,
-                "@ reject(s) S%llu's %s: term %llu has already begun.", from,
-                request, (ull)step->after->current_term);
+                "@ reject(s) S%llu's %s for term %llu: term %llu has already "
+                "begun.",
+                from, request, (ull)rv->asked_term,
+                (ull)step->after->current_term);
     } else if (has_rule(step, MB_8, true) && step->after->leader_id != 0) {
         NARRATE(step, SENTENCE_MINOR,
                 "@ ignore(s) S%llu's %s: the current leader, S%llu, was "
@@ -264,9 +266,8 @@ static void narrate_appended_entries(const struct step *step)
         char deleted[NARRATE_ENTRY_RANGE_BYTES];
 
         NARRATE(step, SENTENCE_MAJOR,
-                "@ delete(s) %s: the leader has a conflicting entry %llu, from "
-                "term "
-                "%llu.",
+                "@ delete(s) %s: at index %llu, the leader's log has a "
+                "different entry, from term %llu.",
                 narrate_entry_range(first, step->before->entry_count, deleted),
                 (ull)first, (ull)server_state_entry(step->after, first)->term);
     }

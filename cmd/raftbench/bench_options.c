@@ -62,9 +62,9 @@ static const struct option_spec specs[] = {
      .argument = "MS",
      .group = servers,
      .help = "Time out each request after this many milliseconds, including "
-             "redirects. This option also sets how long three modes wait in "
-             "total: --find-leader (otherwise 10 s), --await-ready and "
-             "--first-write (otherwise 60 s).",
+             "redirects. If you give this option, it also replaces the total "
+             "time limit of --find-leader (10 s), --await-ready (60 s) and "
+             "--first-write (60 s).",
      .type = OPTION_U32,
      .destination = &settings.load.timeout_ms,
      .default_text = "5000",
@@ -91,9 +91,8 @@ static const struct option_spec specs[] = {
     {.name = "duration",
      .argument = "S",
      .group = load,
-     .help = "Measure for this many seconds. With --ceilings, which benchmarks "
-             "the machine itself, each measurement takes 1 second unless you "
-             "give this option.",
+     .help = "Measure for this many seconds. The hardware benchmarks "
+             "(--ceilings) default to 1 second each.",
      .type = OPTION_U32,
      .destination = &settings.duration_s,
      .default_text = "10",
@@ -259,8 +258,8 @@ static const struct option_spec specs[] = {
     {.name = "figure",
      .argument = "NUMBER,UNIT",
      .group = instead,
-     .help = "Measure nothing, and print NUMBER and UNIT as a row of results. "
-             "Use this to add another tool's measurement to raftbench's table.",
+     .help = "Print a measurement from another tool as a row of raftbench's "
+             "results table. No benchmark is run.",
      .type = OPTION_STRING,
      .destination = &settings.figure},
 

@@ -49,8 +49,7 @@
     "  75  the lock was not acquired (lock --try or lock --timeout)\n"    \
     "  76  the lock was lost while COMMAND was running\n"                 \
     "\n"                                                                  \
-    "If \"raftctl lock\" holds the lock until COMMAND ends, it exits\n"   \
-    "with the status of COMMAND.\n"
+    "\"raftctl lock\" exits with COMMAND's status unless the lock fails.\n"
 
 static const struct command {
     const char *name;

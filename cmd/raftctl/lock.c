@@ -202,8 +202,8 @@ static const char *describe_loss(enum lock_state state)
 {
     switch (state) {
     case LOCK_FREE:
-        return "another client released the lock or deleted its key, or "
-               "raftctl's session with the cluster has ended";
+        return "raftctl no longer holds the lock. Either raftctl's session "
+               "ended, or another client released or deleted the lock";
     case LOCK_TAKEN:
         return "another session now holds the lock";
     case LOCK_NO_SESSION:
@@ -275,8 +275,7 @@ static void stop_renewer(struct renewer *renewer)
 
 /* ---- Running the job ----------------------------------------------------- */
 
-static const char lease_expired[] =
-    "raftctl could not renew its session with the cluster in time";
+static const char lease_expired[] = "raftctl could not renew the lock in time";
 static const char was_suspended[] =
     "raftctl was suspended for too long to renew the lock; a longer --ttl "
     "allows longer suspensions";
@@ -428,9 +427,9 @@ static void release_after_job(const struct ctl *c, struct lock *lock)
                        lock->key, lock->error);
     } else if (lock->state == LOCK_OURS && lock->holds_data) {
         (void)ctl_fail(c, CTL_OK,
-                       "the lock was released, but a client stored a value in "
-                       "its key, %s. raftctl refuses to lock a key that stores "
-                       "a value: next time, use a separate key for the lock",
+                       "raftctl released the lock, but cannot lock %s again "
+                       "while that key holds the value that a client wrote. "
+                       "Use separate keys for locks and data",
                        lock->key);
     }
 }

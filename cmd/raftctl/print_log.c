@@ -54,8 +54,8 @@ static int print_records(const struct ctl *c, const char *path,
             "%s: segment %" PRIu32 ", starting at index %" PRIu64
             "%s\n%*s %6s  %s\n",
             path, reader->header.number, first,
-            reader->header.is_reset ? "; all earlier entries were discarded, "
-                                      "so older segments are obsolete"
+            reader->header.is_reset ? "; the log restarts at this index, so "
+                                      "older log files are obsolete"
                                     : "",
             width, "INDEX", "TERM", "ENTRY");
     while (segment_reader_has_next(reader, &record)) {

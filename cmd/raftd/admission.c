@@ -52,12 +52,11 @@ static bool all_can_read(struct raftd *raftd, struct request *write_request,
                 &raftd->server, write_request, REQUEST_UNREACHABLE,
                 protocol_version == 0
                     ? "%s is not connected, and may be too old to read this "
-                      "write: every member must support this kind of write, "
-                      "and that server's version is unknown; start that "
-                      "server, then try again"
-                    : "%s is too old to read this write: its version does not "
-                      "support this kind of write; upgrade raftd on that "
-                      "server, then try again",
+                      "write: raftd must first check that every member's "
+                      "version supports this kind of write. Start that server, "
+                      "then try again"
+                    : "%s is too old to read this write: upgrade raftd on that "
+                      "server to a version that supports this kind of write",
                 member->name[0] != '\0' ? member->name : member->address);
             return false;
         }

@@ -31,10 +31,9 @@ static bool read_file(struct raftd *raftd, char *reason, size_t bytes)
     if (new.acl_count > 0 && new.key_count == 0 &&
         !endpoint_is_loopback(options->server.raft_listen)) {
         snprintf(reason, bytes,
-                 "%s has tokens but no key for connections between servers, so "
-                 "anyone who can reach the Raft address %s could join and "
-                 "receive the tokens: add the \"link KEY\" line that raftd "
-                 "--new-secrets prints",
+                 "%s has client access tokens but no TLS key, so anyone who "
+                 "can reach the Raft address %s could steal the tokens. Add "
+                 "the \"link KEY\" line that raftd --new-secrets prints",
                  options->secrets, options->server.raft_listen);
         return false;
     }

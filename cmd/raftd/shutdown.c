@@ -11,11 +11,12 @@
  * and stopping threads. All steps together may take only 3 seconds after POST
  * /shutdown, or 5 seconds after a signal. */
 enum { CLOSE_S = 1 };
-_Static_assert(HTTP_SHUTDOWN_PEERS_MS + STOP_TRANSFER_MS + STOP_DRAIN_MS +
-                       CLOSE_S * 1000 + 200 <=
-                   3000,
-               "reduce the timeouts in this sum: they must total at most 2.8 "
-               "s, so that POST /shutdown finishes within 3 s");
+_Static_assert(
+    HTTP_SHUTDOWN_PEERS_MS + STOP_TRANSFER_MS + STOP_DRAIN_MS + CLOSE_S * 1000 +
+            200 <=
+        3000,
+    "POST /shutdown must finish within 3 s: reduce HTTP_SHUTDOWN_PEERS_MS, "
+    "STOP_TRANSFER_MS, STOP_DRAIN_MS or CLOSE_S");
 
 static volatile sig_atomic_t exit_code = EXIT_SUCCESS;
 

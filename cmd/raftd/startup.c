@@ -25,12 +25,10 @@ const struct server_advice raftd_advice = {
     .join_flag = "-join",
     .force_option = "?force",
     .corrupt = "the data directory is corrupt",
-    .to_recover =
-        "if a majority of the voters is intact, start this server with an "
-        "empty directory as a new member (docs/membership.md). Never start it "
-        "from an older copy of its data. If the majority is lost, or this was "
-        "the only voter, run raftd --force-new-cluster to see what can be "
-        "recovered",
+    .to_recover = "if a majority of the voters still have their data, add this "
+                  "server again with an empty directory, never with an older "
+                  "copy (docs/membership.md). Otherwise, run raftd "
+                  "--force-new-cluster to see what can be recovered",
     .if_majority_lost = "",
     .too_few_threads = "cannot start enough threads: raise the system's limit "
                        "on threads, or lower --http-workers"};
@@ -165,10 +163,11 @@ static void log_ignored_flags(const struct raftd *raftd)
 
     if (options->bootstrap_requested || options->server.peer_count > 0 ||
         (options->server.join[0] != '\0' && !raftd->join_client.started)) {
-        log_event(LOG_INFO,
-                  "the data directory already belongs to a cluster; "
-                  "--bootstrap, --join and --peers cannot change the cluster, "
-                  "and their addresses serve only to find its members");
+        log_event(
+            LOG_INFO,
+            "the data directory already belongs to a cluster; "
+            "the server stays in that cluster, and uses --join and --peers "
+            "only to find the other members. --bootstrap is ignored");
     }
 }
 

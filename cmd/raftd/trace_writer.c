@@ -201,7 +201,7 @@ void trace_step(struct raftd *raftd, const struct raft_input *in,
 void trace_flush(struct trace *t)
 {
     if (t->on && write_all(t) && t->written - t->image_bytes > MAX_PART_BYTES) {
-        give_up(t, "the trace file reached its size limit: a new file starts "
-                   "only after a snapshot, and none was taken in time");
+        give_up(t, "the trace file is full, and the next file cannot be "
+                   "started until the server takes a snapshot");
     }
 }

@@ -123,9 +123,8 @@ static void fill_specs(struct option_spec specs[SPEC_COUNT],
         {.name = "up-to",
          .argument = "TOPIC",
          .group = "Searches",
-         .help =
-             "With --random: test only the Raft features up to and including "
-             "TOPIC, in the order in which the choices are listed.",
+         .help = "With --random: test only TOPIC and the topics that come "
+                 "before it in this option's list of values.",
          .type = OPTION_ENUM,
          .destination = &arguments->up_to,
          .choices = levels,
@@ -208,8 +207,8 @@ static const char *find_conflict(const struct arguments *arguments,
     } conflict[] = {
         {cluster_plugin != NULL &&
              (arguments->explore || arguments->worlds || arguments->replay),
-         "--explore, --worlds and --replay do not run the state machine that "
-         "this program tests; use --random or a scenario file"},
+         "--explore, --worlds and --replay cannot test your own state machine; "
+         "use --random or a scenario file"},
         {mode_count > 1, "choose only one mode: playing scenario files, "
                          "--random, --explore or --worlds"},
         {given->seeds && !arguments->random, "--seeds requires --random"},

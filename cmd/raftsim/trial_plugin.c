@@ -234,8 +234,8 @@ static void compare_output(struct plugin_state *plugin_state, size_t copy_index,
         *expected = output;
     } else if (output.hash != expected->hash && loaded > 0) {
         checker_fail(plugin_state->checker, "incomplete snapshot",
-                     "S%zu loaded the snapshot of entry %llu. At entry %llu, "
-                     "its %s gave \"%.40s\", but \"%.40s\" without a snapshot. "
+                     "S%zu loaded a snapshot at entry %llu. At entry %llu, "
+                     "its %s gave \"%.40s\"; another replica gave \"%.40s\". "
                      "Check that save() and load() keep every field.%s",
                      copy_index + 1, (ull)loaded, (ull)index,
                      callback_names[callback], output.text, expected->text,
@@ -301,11 +301,10 @@ static void check_reads(struct plugin_state *plugin_state, size_t copy_index,
 
         end_read_only_call(plugin_state, user_state, check_unchanged);
         if (wrong != NULL && copy_index == COPY_READ) {
-            checker_fail(
-                plugin_state->checker, output.text,
-                "your wrong() callback returned this text after entry %llu. No "
-                "crash or snapshot was involved. Look for the bug in apply()",
-                (ull)index);
+            checker_fail(plugin_state->checker, output.text,
+                         "your check, wrong(), failed after entry %llu with no "
+                         "crash or snapshot. Look for the bug in apply()",
+                         (ull)index);
         }
         compare_output(plugin_state, copy_index, index, OUTPUT_WRONG, output);
     }
@@ -550,7 +549,8 @@ static void on_crashed(struct cluster *cluster)
         checker_fail(cluster->checker, property,
                      "replay the failing scenario in a debugger.%s",
                      current_trial->machine->save == NULL
-                         ? " If your state has pointers, add save() and load()."
+                         ? " If your state has pointers, snapshots need your "
+                           "own save() and load() callbacks."
                          : "");
     }
 }

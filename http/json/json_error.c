@@ -68,9 +68,9 @@ static const char *shell_advice(const uint8_t *first, const uint8_t *at)
         strchr(text, '"') == NULL && *describe_lookalike(at) == 0;
 
     return lost_quotes
-               ? "; cmd.exe and PowerShell before 7.3 remove double quotes, so "
-                 "put a backslash before each one. In cmd.exe, also enclose "
-                 "the body in double quotes instead of single quotes"
+               ? "; the shell may have removed the double quotes. In cmd.exe "
+                 "or PowerShell before 7.3, put a backslash before each one. "
+                 "cmd.exe also needs double quotes around the body"
                : "";
 }
 
@@ -93,7 +93,7 @@ const char *json_format_error(const struct json_error *error,
         return error->reason;
     }
     if (at != first) {
-        (void)snprintf(place, sizeof(place), "at byte %zu there is",
+        (void)snprintf(place, sizeof(place), "at byte %zu, the body has",
                        (size_t)(at - bytes) + 1);
     }
     if (*at < ' ' || json_utf8_length(at, (size_t)(end - at)) == 0) {

@@ -72,7 +72,7 @@ static size_t put_missing(char *to, const char *before,
 /* Reports which voters are missing from a majority. `yes` marks the voters that
  * count; if they form a majority, nothing is reported. During joint consensus,
  * C_old and C_new are checked separately. The reported sentence starts with
- * `what`, such as "entry 17 is on the disks of". */
+ * `what`, such as "entry 17 is not on a majority of disks". */
 static void explain_majority(struct report *report, enum raft_rule rule,
                              const char *what, const bool yes[])
 {
@@ -96,7 +96,7 @@ static void explain_majority(struct report *report, enum raft_rule rule,
         if (votes.yes < votes.majority) {
             add_reason(
                 report, rule,
-                "%s %zu of %zu voters%s, but a majority is %zu; missing: %s",
+                "%s: it has %zu of %zu voters%s, but needs %zu; missing: %s",
                 what, votes.yes, votes.voters,
                 config->is_joint ? sets[of_new] : "", votes.majority, missing);
         }
@@ -107,7 +107,8 @@ static void explain_no_leader(struct report *report)
 {
     const struct raft_status *raft = &report->view->raft;
 
-    explain_majority(report, CND_2, "no leader: this server is connected to",
+    explain_majority(report, CND_2,
+                     "no leader: this server is not connected to a majority",
                      report->view->member_up);
     if (raft->role == RAFT_CANDIDATE) {
         add_reason(report, CND_2,
@@ -160,7 +161,8 @@ static void explain_entry(struct report *report, raft_index index)
                                          : raft->match_index[slot]);
         }
         (void)snprintf(what, sizeof(what),
-                       "entry %" PRIu64 " is on the disks of", index);
+                       "entry %" PRIu64 " is not on a majority of disks",
+                       index);
         explain_majority(report, LDR_4, what, has_it);
     }
 }

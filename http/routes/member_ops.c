@@ -122,10 +122,10 @@ void membership_change(struct http_request *request,
                                  .force = is_forced(request)},
         request->deadline_ns, result);
     if (result->outcome == REQUEST_UNKNOWN && result->reason[0] == 0) {
-        (void)snprintf(result->reason, sizeof(result->reason),
-                       "not done in time, it may go on: the membership change "
-                       "timed out, but may still complete; check GET /cluster "
-                       "for the result; it is safe to retry");
+        (void)snprintf(
+            result->reason, sizeof(result->reason),
+            "not done in time, it may go on: the membership change may still "
+            "complete. Check GET /cluster; it is safe to retry");
     }
 }
 

@@ -136,10 +136,9 @@ static void warn_of_ttl(const struct http_request *request)
     if (request->query != NULL && http->settings.warn != NULL &&
         url_find_parameter(request->query, "ttl", &value, &bytes) > 0 &&
         !atomic_exchange(&http->warned_of_ttl, true)) {
-        http->settings.warn(
-            "?ttl= is ignored, so the key will not expire: only client "
-            "sessions expire. Create a session with a TTL and Behavior=delete, "
-            "and write the key with ?acquire=SESSION (see docs/http-api.md)");
+        http->settings.warn("?ttl= is ignored, so the key will not expire: to "
+                            "make a key expire, attach it to a session that "
+                            "has a TTL (see docs/http-api.md)");
     }
 }
 
@@ -163,9 +162,8 @@ int submit_command(struct http_request *request, struct kv_command command,
         return respond_error(
             request, 400,
             "Idempotency-Key is SESSION:NUMBER, with a session of PUT "
-            "/v1/session/create and a number from 1: in this header, SESSION "
-            "must be an id returned by PUT /v1/session/create, and NUMBER must "
-            "be 1 or higher");
+            "/v1/session/create and a number from 1: use the session id that "
+            "this request returned, and count your writes from 1");
     }
     const int status = encode_and_submit(request, &command, &result);
 
@@ -175,17 +173,15 @@ int submit_command(struct http_request *request, struct kv_command command,
     *outcome = (struct kv_outcome){result.result, result.index};
     switch (result.result) {
     case KV_SESSION_ENDED:
-        return respond_error(
-            request, 409,
-            "the session of Idempotency-Key has ended: the session named in "
-            "the Idempotency-Key header no longer exists, so nothing was done; "
-            "create a new session");
+        return respond_error(request, 409,
+                             "the session of Idempotency-Key has ended: "
+                             "nothing was done; create a new session");
     case KV_STALE_SEQUENCE:
         return respond_error(
             request, 409,
-            "this session has used a higher number since: the session has "
-            "already made a write with a higher sequence number than this "
-            "Idempotency-Key, so this request was not applied");
+            "this session has used a higher number since: this write was not "
+            "applied, because the sequence number in its Idempotency-Key "
+            "header is out of date");
     default:
         break;
     }

@@ -32,9 +32,9 @@ static const struct server_advice library_advice = {
     .corrupt = "the data directory is corrupt or was written by a different "
                "build of this program",
     .to_recover = "if another build of this program wrote the data, run that "
-                  "build. If the data is corrupt and the other servers still "
-                  "have a majority, start this server with an empty directory "
-                  "and call replica_add() on one of them",
+                  "build. Otherwise, if a majority of the servers still work, "
+                  "restart this server with an empty directory and call "
+                  "replica_add() on a working server",
     .if_majority_lost = "; if a majority of the servers lost their data, use "
                         "replica_force_new_cluster() on a surviving server",
     .too_few_threads = "too few threads: raise the system's limit on threads"};

@@ -99,10 +99,9 @@ static void warn_of_torn_tail(const struct storage_torn_tail *torn)
             "discarded an incomplete or corrupt record at the end of the "
             "write-ahead log: harmless if a crash interrupted the write, "
             "but if the disk corrupted it, an acknowledged write may be lost");
-        log_text(
-            &line, "next",
-            "check the disk for errors, then check that the last writes that "
-            "clients made before this server stopped are still present");
+        log_text(&line, "next",
+                 "check the disk for errors. If it has any, read back the most "
+                 "recent writes to confirm that none was lost");
         log_text(&line, "file", torn->file);
         log_u64(&line, "offset", torn->offset);
         log_u64(&line, "bytes", torn->byte_count);
@@ -131,8 +130,8 @@ static int cannot_start(const struct server *server,
             !raft_config_decode(entry->bytes, entry->byte_count, &config)) {
             error.problem = STORAGE_EVERSION;
             snprintf(error.text, sizeof error.text,
-                     "entry %llu of the log is a configuration of version %u; "
-                     "this program reads up to version %d",
+                     "log entry %llu stores a configuration in format version "
+                     "%u, but this program reads only formats up to version %d",
                      (unsigned long long)(log->first_index + i),
                      (unsigned)entry->bytes[0], (int)RAFT_CONFIG_VERSION);
             break;

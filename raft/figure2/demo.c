@@ -66,7 +66,7 @@ static void print_message(const struct message *m)
         for (int i = 0; i < m->entry_count; i++) {
             printf("%sx=%d", i > 0 ? " " : "", m->entries[i].command);
         }
-        printf("] after entry %d (term %d), commit %d", m->prev_log_index,
+        printf("] after entry %d (term %d), leaderCommit=%d", m->prev_log_index,
                m->prev_log_term, m->leader_commit);
     } else if (m->success) {
         printf("success, my log matches yours up to index %d",
@@ -161,15 +161,17 @@ int main(void)
     on_client_command(&servers[2], 30);
     run_network();
 
-    puts("7. Log repair. S2 crashes, S1 restarts, and S3 is elected. S3 goes");
-    puts("   back until the logs match, and replaces the uncommitted x=20.");
+    puts("7. Log repair. S2 crashes, S1 restarts, and S3 is elected.");
+    puts("   S3 goes back through S1's log until the two logs match.");
+    puts("   S3 then replaces S1's uncommitted x=20 with its own entry.");
     crash(2);
     boot(1);
     on_election_timeout(&servers[3]);
     run_network();
 
-    puts("8. S3 cannot tell that x=30 is committed (section 5.4.2) until it");
-    puts("   commits an entry of its own term. A client sends x=40.");
+    puts("8. S3, the new leader, cannot yet tell that x=30 is committed.");
+    puts("   S3 must first commit an entry of its own term (section 5.4.2).");
+    puts("   A client sends x=40, which becomes that entry.");
     on_client_command(&servers[3], 40);
     run_network();
     return 0;

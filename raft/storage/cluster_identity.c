@@ -177,8 +177,8 @@ int storage_finalize_cluster_id(struct storage *s, struct storage_error *error)
     }
     if (s->state != IDENTITY_PROVISIONAL) {
         return fail_io(error, &s->disk, "identity",
-                       "cannot make the cluster id permanent: this server must "
-                       "first create or join a cluster",
+                       "storage_finalize_cluster_id() was called before this "
+                       "server created or joined a cluster",
                        EINVAL);
     }
     if (identity_write(s, &s->finalize_disk, s->identity.cluster_id,
@@ -217,8 +217,8 @@ int storage_switch_cluster(struct storage *s, uint64_t cluster_id,
     /* This server has just left its cluster, so its log and term are obsolete.
      * Mark the storage as failed, to block all further writes. */
     (void)fail_io(&left, &s->disk, "",
-                  "cannot use the old cluster's log and term, because this "
-                  "server has joined another cluster",
+                  "this server has joined another cluster, so its storage must "
+                  "be closed and reopened before further use",
                   ESTALE);
     (void)storage_failed(s, &left);
     return 0;
@@ -287,9 +287,8 @@ int storage_new_cluster_ready(struct storage *s, struct storage_error *error)
         s->queue.byte_count > 0) {
         return fail_io(
             error, &s->disk, "identity",
-            "cannot finish creating a new cluster from this directory: call "
-            "storage_force_new_cluster() first, and make sure that the log is "
-            "loaded and is not being written",
+            "the new cluster is not ready to be finished: first call "
+            "storage_force_new_cluster(), load the log, and finish all writes",
             EINVAL);
     }
     /* Record where the log ends, so that startup will notice if part of it goes

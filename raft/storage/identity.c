@@ -180,9 +180,10 @@ static int check_unused(struct storage *s, struct storage_error *error)
                          s->voted_for != RAFT_NO_SERVER || snapshots_found(s);
 
     loaded_wal_free(&s->loaded);
-    return is_used ? fail_corrupt(error, &s->disk, "identity", 0,
-                                  "the identity file is missing, but the "
-                                  "directory holds a log or a snapshot")
+    return is_used ? fail_corrupt(
+                         error, &s->disk, "identity", 0,
+                         "the identity file is missing, so it is unknown which "
+                         "server and cluster this directory's data belongs to")
                    : 0;
 }
 

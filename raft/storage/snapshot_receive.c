@@ -74,8 +74,8 @@ snapshot_file_reread(struct snapshot_file_writer *w,
     }
     if (!w->is_received) {
         (void)fail_io(error, &w->disk, w->file.name,
-                      "snapshot_file_reread() accepts only a snapshot that was "
-                      "received from a leader",
+                      "snapshot_file_reread() was given this server's own "
+                      "snapshot, but needs one received from a leader",
                       EINVAL);
         return NULL;
     }

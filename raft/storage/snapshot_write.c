@@ -227,9 +227,9 @@ static int check_rewritten(const struct snapshot_file_writer *w,
     }
     return fail_corrupt(
         error, &w->disk, w->file.name, 0,
-        "cannot repair the corrupt snapshot: this server wrote it again, but "
-        "the checksum differs from the original's. After the next write, a "
-        "newer snapshot can replace the corrupt one");
+        "cannot repair the corrupt snapshot: a copy rebuilt from the state "
+        "machine has a different checksum. A new snapshot can replace the file "
+        "once a client has written more data");
 }
 
 /* Gives the snapshot file its final name, and deletes older snapshots.

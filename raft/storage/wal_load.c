@@ -114,10 +114,9 @@ static int check_follows(const struct storage *s, uint32_t number,
     const bool is_first = before->at == 0;
 
     if (!is_first && before->at < header->previous_end) {
-        return fail_corrupt(
-            error, &s->disk, before->file.name, before->at,
-            "corrupt log record: a crash cannot be the cause, because the next "
-            "log file shows that the record was completely written to disk");
+        return fail_corrupt(error, &s->disk, before->file.name, before->at,
+                            "corrupt log record: the record was damaged after "
+                            "it had been completely written to disk");
     }
     if (header->number != number || header->first_index == 0 ||
         (!is_first && (header->previous_end != before->at ||
@@ -155,8 +154,8 @@ static const char *record_problem(const struct loaded_wal *loaded,
     const raft_index next = next_of(loaded);
 
     if (record->durable < BLOCK_BYTES || record->durable > at) {
-        return "corrupt log record: the header field that says how much of the "
-               "file had been synced to disk is out of range";
+        return "corrupt log record: the record's header has an impossible "
+               "count of synced bytes";
     }
     switch (record->type) {
     case RECORD_ENTRY:

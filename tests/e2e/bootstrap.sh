@@ -19,7 +19,7 @@ start_with_list() { # number
 
 start_with_list 1
 start_with_list 2
-waits_for_the_third() { says 1 "waiting_for=\"${raft[3]} to be up\""; }
+waits_for_the_third() { says 1 "waiting_for=\"${raft[3]} is not up yet\""; }
 wait_until 10 waits_for_the_third || fail "node1 does not hear node2"
 
 # Node 2 is lost, disk and all, before the third one comes.
@@ -30,7 +30,7 @@ wait_until 10 lost_the_second || fail "node1 does not notice"
 start_with_list 3
 hears_the_third() { says 1 "\"peer connected\" addr=${raft[3]}"; }
 wait_until 10 hears_the_third || fail "node1 does not hear node3"
-waits_for_the_second() { says 1 "waiting_for=\"${raft[2]} to be up\""; }
+waits_for_the_second() { says 1 "waiting_for=\"${raft[2]} is not up yet\""; }
 wait_until 10 waits_for_the_second || fail "node1 waits for nobody"
 ! says 1 'msg="bootstrapped' || fail "founded with an id that is gone"
 passed=$((passed + 1))

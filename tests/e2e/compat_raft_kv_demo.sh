@@ -102,7 +102,7 @@ for i in 1 2 3; do
     same "the cluster of node $i" "$(cluster_of "$i")" "$cluster"
     same "the members of node $i" "$(member_count "$i")" 3
     same "node $i says it, in one line" \
-        "$(grep -c '^.*-bootstrap.*cannot change the cluster' "${log[$i]}")" \
+        "$(grep -c '^.*stays in that cluster.*-bootstrap is ignored' "${log[$i]}")" \
         $((i == old ? 2 : 1))
     request -L "http://${http[$i]}/key?key=foo&level=consistent"
     answers "what was written, through node $i" 200 bar

@@ -30,10 +30,10 @@ for list in "$(members_of 1 2)" "$(members_of 1)"; do
     echo "$body" >>"$work/refused"
 done
 like "twice in the list" "$(<"$work/refused")" "*\"$otherwise is a server that the list names already: \
-the member list contains a duplicate; list each server only once\"*"
+list each server only once\"*"
 like "instead of the one it has" "$(<"$work/refused")" \
     "*\"at $otherwise is a member that has another address: \
-the server that you are adding is already a member under another address; remove it first, then add it at its new address\"*"
+to move a member, remove it first, then add it at its new address\"*"
 kill_node 2
 start_alone 2 # as before: what it has joined counts, not how it is started
 wait_until 10 is_ready 2 || fail "node 2 does not come back"
@@ -52,8 +52,7 @@ same "a write to node 3" "$status" 200
 change 1 1 3
 same "node 3 has taken a write" "$status" 502
 like "and the answer says so" "$body" "*${raft[3]} has a cluster of its own and stays in it: \
-that server's cluster holds data or is adding members, so it cannot join this one; \
-restart it with an empty directory*"
+to add that server, restart it with an empty directory*"
 has_logged_refusals() { [ "$(grep -c 'declined to join' "${log[3]}")" -ge "$1" ]; }
 # The reply can arrive before the log line is written, and a kill would lose the line.
 wait_until 10 has_logged_refusals 1 || fail "node 3 does not log its refusal"

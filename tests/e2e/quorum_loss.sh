@@ -69,14 +69,14 @@ would be this server, at
 What may be lost:
 - Every write that the other members acknowledged but this server did not receive.
   This server cannot tell how many there are.
-What may take effect unexpectedly:
-- Uncommitted entries at the end of this log become committed. These are writes
-  whose clients received an error (HTTP status 503 or 504).
+Which failed writes may take effect:
+- Uncommitted entries in this server's log become committed.
+  Their clients received an error (HTTP status 503 or 504).
 What cannot be undone:
-- The other members' data directories belong to the old cluster and cannot join
-  the new one. Empty them before you add those servers.
-If you can bring back a majority of the members, start them instead.
-Then nothing is lost.
+- The other members' data directories cannot be used in the new cluster.
+  Empty those directories before you add the servers.
+If you can restart a majority of the members, do not force a new cluster.
+Restarting them loses nothing.
 
 If several data directories survive, run this command on each. Choose the one with
 the highest last term and, if the terms are equal, the highest last index (Raft

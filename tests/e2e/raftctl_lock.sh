@@ -54,7 +54,7 @@ says 0:ok lock 'a "b"\/é?' echo ok
 
 # ---- Data in the lock's key is never overwritten -----------------------------
 
-says '0:*a client stored a value in its key, written.*' lock written raftctl put written 1
+says '0:*cannot lock written again while that key holds the value*' lock written raftctl put written 1
 says 0:1 get written
 
 hold late :
@@ -120,7 +120,7 @@ all_end "a signal reaches another process group" 143
 hold k 'set -m; trap "" TERM'
 raftctl delete k
 all_end "the key is deleted" 76
-like "the reason" "$(<"$here/said")" '*k: the lock is lost: *deleted its key*'
+like "the reason" "$(<"$here/said")" '*k: the lock is lost: *released or deleted the lock*'
 hold killed 'set -m'
 { signal KILL "$holder" && all_end "raftctl is killed" 137; } 2>/dev/null
 

@@ -28,9 +28,8 @@ next=\"fix the file, or generate a new one with raftd --new-secrets\"*"
     [[ ! -e $work/none ]] || fail "it made a directory"
 }
 refuses ", line 2: a key must have 32*" <<<$'# ours\nread a short'
-refuses " has tokens but no key for connections between servers, so anyone who can \
-reach the Raft address 192.0.2.1:1 could join and \
-receive the tokens: add the ?\"link KEY?\" line that raftd --new-secrets prints" \
+refuses " has client access tokens but no TLS key, so anyone who can \
+reach the Raft address 192.0.2.1:1 could steal the tokens. Add the ?\"link KEY?\" line that raftd --new-secrets prints" \
     <<<"admin ops 0123456789abcdef"
 
 # ---- Three with it -----------------------------------------------------------------
@@ -93,7 +92,7 @@ soon "nor is it said here" 10 logs \
 place 7
 peers=${http[5]},${raft[7]} start_node 7
 soon "it is not asked whether that is an HTTP port" 10 logs \
-    "reason=\"the peer does not use TLS: check that you gave its Raft address, not its HTTP address" 7
+    "reason=\"the peer does not use TLS. You may have given its HTTP address, not its Raft address" 7
 for i in 5 6 7; do kill_node "$i"; done
 
 # ---- The file is edited ------------------------------------------------------------

@@ -38,7 +38,7 @@ wait_until 3 is_up 2 || fail "no HTTP while it asks"
 passed=$((passed + 1))
 says_why() {
     request "http://${http[2]}/readyz"
-    [[ $status:$body == 503:*"the cluster of ${http[1]} to admit this server"*"cannot connect to that address"* ]]
+    [[ $status:$body == 503:*"the cluster at ${http[1]} has not added this server yet"*"cannot connect to that address"* ]]
 }
 wait_until 5 says_why || fail "why it is not ready: $status: $body"
 says_debug() { says "$1" "^\\[DEBUG\\] state=$2 leader=$3\$"; }
@@ -64,7 +64,7 @@ same "exit code" "$code" 0
 : >"${log[2]}"
 start_kv 2 JOIN="${http[1]}"
 wait_until 10 is_ready 2 || fail "node 2 does not come back"
-says 2 'belongs to a cluster; --bootstrap, --join and --peers cannot change the cluster' ||
+says 2 'belongs to a cluster; the server stays in that cluster, and uses --join and --peers only' ||
     fail "nothing is said of -join"
 ! says 2 'msg="asking to join' || fail "a member asks"
 stop_node 1
@@ -198,7 +198,7 @@ place 7
 start 7 "$RAFTD" -id node7 -raddr "${raft[7]}" -haddr "${http[7]}"
 wait_until 10 is_up 7 || fail "node 7 is not up"
 blank 7 || fail "node 7 is in a cluster"
-wait_until 5 says 7 'waiting_for="a cluster to add this server: start this server with -join' || fail "it waits for nothing"
+wait_until 5 says 7 'waiting_for="no cluster has added this server yet: start this server with -join' || fail "it waits for nothing"
 passed=$((passed + 2))
 stop_node 7
 same "exit code of one that waits" "$code" 0

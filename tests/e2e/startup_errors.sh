@@ -133,10 +133,10 @@ wait_until 10 served_again || fail "the cluster of one does not come back"
 request "http://${http[1]}/key/a?level=consistent"
 same "it kept its data" "$status:$body" '200:{"a":"1"}'
 same "lines on flags that nobody gave" \
-    "$(grep -c 'peers cannot change the cluster' "${log[1]}" || true)" 0
+    "$(grep -c 'the server stays in that cluster' "${log[1]}" || true)" 0
 place 2
 peers=${raft[2]},${raft[1]} start_node 2
-noticed() { grep -q 'an existing cluster to add this server' "${log[2]}"; }
+noticed() { grep -q 'a cluster, which must add this server' "${log[2]}"; }
 wait_until 10 noticed || fail "a stranger founds beside another cluster"
 ! grep -q 'msg="bootstrapped' "${log[2]}" || fail "a stranger founded"
 passed=$((passed + 1))
@@ -153,7 +153,7 @@ like "a damaged log: names the file" "$said" \
     "*\"the data directory is corrupt\"*$(basename "$file")*"
 like "a damaged log: names the offset" "$said" "*offset*"
 like "a damaged log: an older copy is no way out" "$said" \
-    "*next=*empty directory*docs/membership.md*Never start it from an older copy*only voter*"
+    "*next=*empty directory*never with an older copy*docs/membership.md*Otherwise*force-new-cluster*"
 cp "$work/copy" "$file"
 start_alone "$work/one" --election-timeout 150-300 --heartbeat 50
 served_thrice() { (($(grep -c 'msg="server started"' "${log[1]}") == 3)) && served; }

@@ -62,7 +62,7 @@ forgets-answer 6  incomplete snapshot: *its apply() gave
 hold-shares    18 incomplete snapshot: *hold()
 short          6  a snapshot that cannot be loaded:
 save-fails     3  snapshot failed: save() returned false
-wrong          1  three items: your wrong() callback returned this text
+wrong          1  three items: your check, wrong(), failed after entry
 END
 like "a scenario shows the generated writes" "$output" '*is your write "push ?x23*'
 
@@ -75,7 +75,7 @@ like "save() without load() is rejected" \
     "$code $output" "64 *both .save and .load or neither"
 try bank --explore
 like "a mode that would ignore the state machine is rejected" \
-    "$code $output" "64 *do not run the state machine that this program tests*"
+    "$code $output" "64 *cannot test your own state machine*"
 
 wait "${searches[@]}"
 for correct in pointers plain hold bank; do

@@ -22,10 +22,10 @@ static const char who[] = "Name, addresses and data directory";
 static const char auth[] = "Authentication";
 static const char first_cluster[] = "Creating or joining a cluster";
 static const char majority_lost[] = "Recovering from quorum loss";
-static const char raft_example[] = "Variables for compatibility with the "
-                                   "program raft-example (flags override)";
+static const char raft_example[] =
+    "Environment variables of raft-example, a server that raftd can replace";
 static const char raft_kv[] =
-    "Variables for compatibility with the program raft-kv (flags override)";
+    "Environment variables of raft-kv, a server that raftd can replace";
 
 static const struct option_choice level_choices[] = {
     {"stale", READ_LEVEL_STALE},
@@ -77,9 +77,8 @@ static const struct option_spec specs[] = {
     {.name = "datadir",
      .argument = "DIRECTORY",
      .group = who,
-     .help = "Use this data directory. An empty directory given here does not "
-             "make the server create a new cluster, as an empty DIRECTORY "
-             "argument does.",
+     .help = "Use this data directory. Unlike the DIRECTORY argument, this "
+             "option does not imply --bootstrap.",
      .type = OPTION_STRING,
      .destination = &given.raw_flags.datadir},
     {.name = "http-advertise",
@@ -190,10 +189,9 @@ static const struct option_spec specs[] = {
     {.name = "max-value-bytes",
      .argument = "BYTES",
      .group = "Clients",
-     .help =
-         "Reject values larger than this size. A whole transaction is limited "
-         "to 512KiB while this option is 1MiB or less. With a larger setting, "
-         "the transaction limit grows so that the largest value fits.",
+     .help = "Reject values larger than this size. Transactions have a "
+             "separate limit of 512KiB per request. Setting this option above "
+             "1MiB also raises that limit.",
      .type = OPTION_BYTES,
      .environment = "RAFTD_MAX_VALUE_BYTES",
      .destination = &given.options.max_value_bytes,
@@ -273,9 +271,9 @@ static const struct option_spec specs[] = {
      .destination = &given.options.force_new_cluster},
     {.name = "confirm-data-loss",
      .group = majority_lost,
-     .help = "Make --force-new-cluster create the new cluster and abandon the "
-             "old one, instead of only printing a report. The server keeps its "
-             "Raft address unless --raft-advertise is given.",
+     .help = "Confirm that --force-new-cluster may abandon the old cluster and "
+             "create a new one. To change the server's Raft address too, add "
+             "--raft-advertise.",
      .type = OPTION_FLAG,
      .destination = &given.options.confirm_data_loss},
     {.name = "restore",
@@ -309,9 +307,8 @@ static const struct option_spec variables[] = {
          "Listen for Raft traffic on this host [default:\t127.0.0.1]."),
     TEXT(RAFT_NODE_ID, "NAME", raft_example, "Same as --id."),
     TEXT(RAFT_VOL_DIR, "DIRECTORY", raft_example,
-         "Use this data directory. Setting any RAFT_ variable also makes a "
-         "server with an empty directory create a new cluster, as raft-example "
-         "does."),
+         "Use this data directory. Like every RAFT_ variable, this one makes "
+         "the server create a new cluster if its data directory is empty."),
     TEXT(BIND, "HOST:PORT", raft_kv,
          "Same as --bind [default:\t127.0.0.1:3000]."),
     TEXT(PORT, "NUMBER", raft_kv,
@@ -334,38 +331,42 @@ static const struct option_program raftd = {
     .synopsis = "[OPTIONS] [DIRECTORY]",
     .about =
         "One server of a replicated key-value store. The server keeps its data "
-        "in DIRECTORY, which defaults to ./raftd-NAME. If the directory is "
-        "empty, the server creates or joins a cluster. With --join, it asks an "
-        "existing cluster to add it. With --peers, it forms a cluster with "
-        "exactly those servers. With only --bootstrap or a DIRECTORY argument, "
-        "it creates a single-server cluster. By default, it waits to be added. "
-        "A server that is asking or waiting joins the first cluster that adds "
-        "it, whichever cluster that is. Once a server belongs to a cluster, it "
-        "stays there regardless of the options. However, --join still applies "
-        "to a server that created a single-server cluster and holds no data.",
-    .notes =
-        "A flag overrides an environment variable. A RAFTD_ variable overrides "
-        "the\n"
-        "variables kept for compatibility with the raft-example and raft-kv "
-        "programs.\n"
-        "It is an error to give one setting different values in two flags, or "
-        "in two\n"
-        "compatibility variables. The server logs which variables it used.\n\n"
-        "With --bind, --datadir or a raft-kv variable, raftd imitates raft-kv, "
-        "another\n"
-        "key-value server. It then uses raft-kv's defaults, and prints\n"
-        "\"[DEBUG] state=Leader leader=HOST:PORT\" to stderr every 2 "
-        "seconds.\n\n"
-        "Signals: TERM and INT transfer leadership and stop the server within "
-        "5 seconds.\n"
-        "A second TERM or INT stops it immediately. HUP reloads the --secrets "
-        "file.\n"
-        "USR1 logs the server's state.\n\n"
-        "Exit codes: 0 clean shutdown, 64 usage error, 69 port or data "
-        "directory in use,\n"
-        "74 unusable data directory or disk failure, 76 corrupt data, 78 "
-        "configuration\n"
-        "error, 134 internal error (a bug in raftd).\n",
+        "in DIRECTORY, which defaults to ./raftd-NAME. The first start, with "
+        "an empty directory, decides the server's cluster. With --join, the "
+        "server asks an existing cluster to add it. With --peers, it forms a "
+        "cluster with exactly those servers. Without those two options, "
+        "--bootstrap or a DIRECTORY argument creates a single-server cluster. "
+        "In all other cases, the server waits to be added. A server that is "
+        "asking or waiting joins whichever cluster adds it first. On later "
+        "starts, the server stays in its cluster. The one exception is a "
+        "server that created a single-server cluster and holds no data: it "
+        "still obeys --join.",
+    .notes = "Precedence:\n"
+             "  Flags override environment variables.\n"
+             "  RAFTD_ variables override the variables of raft-example and "
+             "raft-kv.\n"
+             "  Conflicting values in two flags, or in two such variables, are "
+             "an error.\n"
+             "  The server logs which variables it used.\n"
+             "\n"
+             "Replacing raft-kv, another key-value server:\n"
+             "  With --bind, --datadir or a raft-kv variable, raftd uses "
+             "raft-kv's defaults.\n"
+             "  It also prints \"[DEBUG] state=Leader leader=HOST:PORT\" to "
+             "stderr every 2 s.\n"
+             "\n"
+             "Signals:\n"
+             "  TERM and INT transfer leadership and stop the server within 5 "
+             "seconds.\n"
+             "  A second TERM or INT stops the server immediately.\n"
+             "  HUP reloads the --secrets file.\n"
+             "  USR1 logs the server's state.\n"
+             "\n"
+             "Exit codes:\n"
+             "  0 clean shutdown, 64 usage error, 69 port or data directory in "
+             "use,\n"
+             "  74 unusable data directory or disk failure, 76 corrupt data,\n"
+             "  78 configuration error, 134 internal error (a bug in raftd).\n",
     .specs = specs,
     .spec_count = sizeof specs / sizeof specs[0],
     .variables = variables,
@@ -402,12 +403,12 @@ static void warn_of_quotes(void)
             continue;
         }
         if (value == given.raw_flags.id.value) {
-            flags_fail(0,
-                       "warning: environment variable %s=%s: the quotes are "
-                       "part of this server's name. The default data directory "
-                       "depends on the name, so if you remove the quotes, make "
-                       "sure that the server still uses %s",
-                       *name, value, given.options.server.directory);
+            flags_fail(
+                0,
+                "warning: environment variable %s=%s: the quotes are "
+                "part of this server's name. Removing them also changes the "
+                "default data directory; this server's data is in %s",
+                *name, value, given.options.server.directory);
         } else if (value == given.options.trace) {
             flags_fail(0,
                        "warning: environment variable %s=%s: the quotes are "

@@ -28,9 +28,9 @@ int flags_fail(int code, const char *format, ...)
     return code;
 }
 
-#define IPV4_ONLY                                      \
-    "raftd listens only on IPv4; to use a proxy, see " \
-    "docs/configuration.md#ipv6"
+#define IPV4_ONLY                  \
+    "raftd listens only on IPv4. " \
+    "For IPv6, use a proxy (docs/configuration.md#ipv6)"
 
 /* Returns a hint to append to the error for an invalid HOST:PORT, or "" if no
  * hint applies. */

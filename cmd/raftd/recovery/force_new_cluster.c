@@ -61,9 +61,9 @@ static void report_damage(const struct recovered_state *recovered_state,
         fprintf(out,
                 "\nCORRUPT DATA: the new cluster will not include the corrupt "
                 "data listed below.\n"
-                "The new cluster keeps the log entries before the corruption. "
-                "It keeps the later\n"
-                "entries only if a snapshot covers all entries before them.\n"
+                "Log entries before the corruption are kept.\n"
+                "Later entries are lost, unless a snapshot fills the gap "
+                "before them.\n"
                 "%s",
                 recovered_state->left_out);
     }

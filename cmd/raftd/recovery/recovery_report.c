@@ -46,7 +46,7 @@ static void report_log(const struct recovered_state *recovered_state, FILE *out)
         fprintf(out, "snapshot    none\n");
     }
     if (recovered_state->first_index > recovered_state->last_index) {
-        fprintf(out, "log         no entries after the snapshot\n");
+        fprintf(out, "log         has no entries after the snapshot\n");
     } else {
         fprintf(out,
                 "log         entries %" PRIu64 " to %" PRIu64
@@ -70,11 +70,10 @@ void recovery_report_state(const struct recovered_state *recovered_state,
                 : "");
     fprintf(out, "term        %" PRIu64 "\n", recovered_state->current_term);
     report_log(recovered_state, out);
-    fprintf(
-        out,
-        "members     in this server's latest configuration, at index %" PRIu64
-        ":\n",
-        recovered_state->config.index);
+    fprintf(out,
+            "members     are taken from this server's latest configuration, "
+            "log entry %" PRIu64 ":\n",
+            recovered_state->config.index);
     for (size_t slot = 0; slot < recovered_state->config.member_count; slot++) {
         print_member(recovered_state, slot, out);
     }
@@ -118,18 +117,17 @@ void recovery_report_losses(const struct recovered_state *recovered_state,
                  "server did not receive.\n"
                  "  This server cannot tell how many there are.\n");
     report_role(recovered_state, out);
-    fprintf(
-        out,
-        "What may take effect unexpectedly:\n"
-        "- Uncommitted entries at the end of this log become committed. These "
-        "are writes\n"
-        "  whose clients received an error (HTTP status 503 or 504).\n"
-        "What cannot be undone:\n"
-        "- The other members' data directories belong to the old cluster and "
-        "cannot join\n"
-        "  the new one. Empty them before you add those servers.\n"
-        "If you can bring back a majority of the members, start them instead.\n"
-        "Then nothing is lost.\n");
+    fprintf(out,
+            "Which failed writes may take effect:\n"
+            "- Uncommitted entries in this server's log become committed.\n"
+            "  Their clients received an error (HTTP status 503 or 504).\n"
+            "What cannot be undone:\n"
+            "- The other members' data directories cannot be used in the new "
+            "cluster.\n"
+            "  Empty those directories before you add the servers.\n"
+            "If you can restart a majority of the members, do not force a new "
+            "cluster.\n"
+            "Restarting them loses nothing.\n");
 }
 
 void recovery_report_dry_run(const struct recovered_state *recovered_state,

@@ -284,11 +284,11 @@ void checker_see_leader(struct checker *checker, size_t server_index)
             continue;
         }
         if (checker->leaders[i].id == id) {
-            checker_fail(checker, "Fig3:ES",
-                         "S%llu won two elections in term %llu; as leader for "
-                         "the second time, it could create a different entry "
-                         "with the same index and term",
-                         (ull)id, (ull)term);
+            checker_fail(
+                checker, "Fig3:ES",
+                "S%llu won two elections in term %llu, so it could create two "
+                "different entries with the same index and term",
+                (ull)id, (ull)term);
         } else {
             checker_fail(
                 checker, "Fig3:ES",

@@ -88,7 +88,7 @@ const char *checker_missing_on_disk(const struct sim_disk *disk,
     const raft_server_id vote = vote_in(m);
 
     if (m->needs_write > disk->done) {
-        return "the state that the message depends on";
+        return "its earlier changes to the term, vote or log";
     }
     if (disk->current_term > m->term) {
         /* The message is from an older term than the one saved on disk. Any

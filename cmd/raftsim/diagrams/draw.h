@@ -16,9 +16,9 @@ void draw_json_delta(FILE *out, struct recording *recording);
 void draw_mermaid(FILE *out, struct recording *recording);
 void draw_svg(FILE *out, struct recording *recording);
 void draw_tla(FILE *out, struct recording *recording);
-/* Returns the name of a feature that the scenario uses but Raft's TLA+
- * specification (raft.tla) lacks, such as "snapshots". Returns NULL if there is
- * none. Call draw_tla() only if the result is NULL. */
+/* Returns an error message if Raft's TLA+ specification (raft.tla) cannot check
+ * the scenario, for example because it uses snapshots. Otherwise returns NULL.
+ * Call draw_tla() only if the result is NULL. */
 const char *tla_unsupported_feature(const struct recording *recording);
 
 #endif

@@ -19,9 +19,8 @@ enum player_result render_scenario(const struct scenario *scenario,
     *error = recording->error;
     if (format == RENDER_TLA && result != PLAYER_INVALID &&
         tla_unsupported_feature(recording)) {
-        (void)snprintf(error->text, sizeof(error->text),
-                       "%.200s: raft.tla has no %s", scenario->name,
-                       tla_unsupported_feature(recording));
+        (void)snprintf(error->text, sizeof(error->text), "%.200s: %s",
+                       scenario->name, tla_unsupported_feature(recording));
         result = PLAYER_INVALID;
     }
     if (result != PLAYER_INVALID || format == RENDER_TEXT) {

@@ -205,18 +205,18 @@ const char *tla_unsupported_feature(const struct recording *recording)
     const size_t members = recording->settings.member_count;
 
     if (recording->first[0] == NULL) { /* no server has started */
-        return "way to check a scenario without events";
+        return "raft.tla cannot check a scenario that has no events";
     }
     for (size_t i = 0; i < recording->event_count; i++) {
         if (recording->events[i].event->verb == SCENARIO_SNAPSHOT) {
-            return "snapshots";
+            return "raft.tla has no snapshots";
         }
         if (recording->events[i].event->verb == SCENARIO_CHANGE) {
-            return "membership changes";
+            return "raft.tla has no membership changes";
         }
     }
     return members > 0 && members < recording->settings.server_count
-               ? "servers outside the cluster"
+               ? "raft.tla has no servers outside the cluster"
                : NULL;
 }
 

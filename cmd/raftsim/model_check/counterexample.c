@@ -297,8 +297,7 @@ void counterexample_print(struct explore_search *search, FILE *out)
     fprintf(out,
             "# Found by raftsim --explore --world %s, %u events from the "
             "initial state.\n"
-            "# No shorter counterexample exists within the bounds of that "
-            "model (--world).\n",
+            "# The model that --world names has no shorter counterexample.\n",
             search->model->name, search->depth);
     print_setup(search->model, out);
     print_steps(&trace, search->violation_state);
@@ -324,9 +323,9 @@ static const char *verdict(enum player_result result, const char *text,
     snprintf(property, sizeof(property), "%.*s", (int)strcspn(violation, " "),
              violation);
     if (result != PLAYER_FAILED && strncmp(property, "Sec", 3) == 0) {
-        return "NOT confirmed by a replay; the violation may still be real, "
-               "because a replay omits some checks of membership, snapshots "
-               "and reads";
+        return "NOT confirmed by a replay of the counterexample. The violation "
+               "may still be real: only the model checker has all the checks "
+               "for membership, snapshots and reads";
     }
     if (result != PLAYER_FAILED) {
         return "NOT confirmed by a replay";

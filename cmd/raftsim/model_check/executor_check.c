@@ -145,10 +145,11 @@ static void check_snapshot(struct executor *executor)
         if (entry != NULL &&
             (entry->term != state.terms[i] ||
              state_codec_encode_entry(entry) != state.payloads[i])) {
-            executor_fail(executor,
-                          "Sec7: S%llu's snapshot was built from an entry that "
-                          "differs from the one in its log at index %zu",
-                          (ull)executor->server.id, i + 1);
+            executor_fail(
+                executor,
+                "Sec7: a rule for snapshots (section 7 of the paper) is "
+                "violated: S%llu's snapshot and log disagree about entry %zu",
+                (ull)executor->server.id, i + 1);
         }
     }
 }
@@ -172,8 +173,9 @@ static void check_core(struct executor *executor)
     }
     if (!is_latest(executor, raft_node_config(server->node), &log, log.count)) {
         executor_fail(executor,
-                      "Sec6:MB.1: a rule for membership changes is violated: "
-                      "S%llu does not use the latest configuration in its log",
+                      "Sec6:MB.1: a rule for membership changes (section 6 of "
+                      "the paper) is violated: S%llu does not use the latest "
+                      "configuration in its log",
                       (ull)server->id);
     }
 }

@@ -168,8 +168,8 @@ void safety_check_new_leader(const struct state_tables *tables,
     if (history->leaders[is->term] == server_index + 1) {
         snprintf(violation, EXPLORE_VIOLATION_BYTES,
                  "Fig3:ES: Election Safety is violated: S%zu won two elections "
-                 "in term %u; as leader for the second time, it could create a "
-                 "different entry with the same index and term",
+                 "in term %u, so it could create two different entries with "
+                 "the same index and term",
                  server_index + 1, is->term);
         return;
     }
@@ -209,7 +209,8 @@ static void check_first_commit(const struct state_tables *tables,
 
     if (!safety_is_on_quorum(tables, change, log, i)) {
         snprintf(violation, EXPLORE_VIOLATION_BYTES,
-                 "Fig2:LDR.4: S%zu committed entry %zu, although the entry is "
+                 "Fig2:LDR.4: the commit rule (Figure 2 of the paper) is "
+                 "violated: S%zu committed entry %zu, although the entry is "
                  "not on a majority of disks",
                  change->server_index + 1, i + 1);
     }
@@ -293,8 +294,9 @@ void safety_check_membership_change(const struct state_tables *tables,
     }
     if (count > 1) {
         snprintf(violation, EXPLORE_VIOLATION_BYTES,
-                 "Sec6:MB.6: a rule for membership changes is violated: S%zu "
-                 "has more than one uncommitted membership change in its log",
+                 "Sec6:MB.6: a rule for membership changes (section 6 of the "
+                 "paper) is violated: S%zu has more than one uncommitted "
+                 "membership change in its log",
                  change->server_index + 1);
     }
 }

@@ -289,11 +289,11 @@ static struct explore_transition compute(struct state_tables *tables,
 
     if (!completed || executor->violation[0] != '\0') {
         result.to = server;
-        result.violation =
-            text_number(tables, executor->violation[0] != '\0'
-                                    ? executor->violation
-                                    : "core: the server's state could not be "
-                                      "serialized or restored");
+        result.violation = text_number(
+            tables, executor->violation[0] != '\0'
+                        ? executor->violation
+                        : "core: the model checker failed to save or restore "
+                          "the state of a server's Raft core");
     } else {
         result.sent_count = (uint16_t)executor->sent_count;
         note_sent(tables);

@@ -48,7 +48,7 @@
     X(DISK_ERRORS,        "servers stopped by a disk error") \
     X(DISKS_SLOW,         "temporary disk slowdowns") \
     X(RESTARTS,           "restarts") \
-    X(PAUSES,             "pauses of a server, after which its clock jumped") \
+    X(PAUSES,             "server pauses (the clock jumps ahead on resuming)") \
     X(CLOCKS_FAST,        "clocks that run fast") \
     X(CLOCKS_SLOW,        "clocks that run slow") \
     X(TRANSFERS,          "leadership transfers started") \
@@ -63,15 +63,15 @@
       "snapshot installations that overlapped with AppendEntries") \
     X(ISOLATED_CHANGES,   "membership changes started by an isolated leader") \
     X(LATE_TRANSFERS, \
-      "leadership transfer messages delivered after the transfer was aborted") \
+      "late deliveries of messages from an aborted leadership transfer") \
     X(LEASES, \
       "leaders that were replaced while they held a read lease") \
     X(MAJORITIES, \
-      "runs in which a majority made progress without the other servers") \
+      "runs that kept working with a minority down or isolated") \
     X(OUTSIDERS_DOWN, \
-      "servers kept down to test that a majority works without them") \
+      "servers in the minority that was kept down") \
     X(OUTSIDERS_CUT, \
-      "servers isolated to test that a majority works without them") \
+      "servers in the minority that was kept isolated") \
     X(PARTIAL_PARTITIONS, \
       "leaders that stayed in office during a partial network partition") \
     X(SLOW_ELECTIONS, \

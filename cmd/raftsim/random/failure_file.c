@@ -106,11 +106,11 @@ static void write_whole(FILE *out, const struct chaos_verdict *verdict,
           : verdict->problem == CHAOS_SAFETY_VIOLATION
               ? "# Replaying this scenario does not reproduce the failure: "
                 "please report this as a bug in raftsim.\n"
-              : "# This is the complete run. The failure was found by the "
-                "checks at the end of a\n"
-                "# random run, which a replay omits. A replay therefore "
-                "reports no failure, and\n"
-                "# raftsim cannot reduce the run to a shorter scenario.\n",
+              : "# This random run failed one of its final checks.\n"
+                "# Replaying this file skips those checks, and so reports no "
+                "failure.\n"
+                "# For the same reason, raftsim could not shorten the "
+                "scenario.\n",
           out);
     fputs(scenario_out, out);
 }

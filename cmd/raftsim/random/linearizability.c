@@ -339,9 +339,9 @@ static bool check_key(struct check *check,
 
     if (zone != NULL) {
         snprintf(check->violation, check->violation_bytes,
-                 "Linearizable: this property is violated, because no order of "
-                 "the writes to key %llu is consistent with the reads of "
-                 "values %llu and %llu",
+                 "Linearizable: the history of key %llu is not linearizable. "
+                 "No order of its writes explains why clients read both %llu "
+                 "and %llu when they did",
                  (ull)check->key, (ull)other->value, (ull)zone->value);
         return false;
     }

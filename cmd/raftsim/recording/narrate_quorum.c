@@ -173,8 +173,8 @@ void narrate_missing_quorum(struct narration *narration,
         }
         narration_add(
             narration, SENTENCE_MAJOR, i,
-            "@ cannot commit entry %zu now: this leader can reach %s, and a "
-            "majority is %zu of %zu servers.",
+            "@ cannot commit entry %zu now: this leader can reach %s, but a "
+            "commit needs %zu of the %zu servers.",
             leader->entry_count, arena_text_close(&recording->arena, out),
             majority_of(leader->voters), server_set_count(leader->voters));
     }

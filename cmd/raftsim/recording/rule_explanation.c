@@ -48,7 +48,7 @@ static void explain_outdated_log(const struct step_view *step_view)
 {
     const struct raft_request_vote *rv = &step_view->message->request_vote;
 
-    fprintf(step_view->out, "no %s for S%llu: its log ",
+    fprintf(step_view->out, "the %s is denied: S%llu's log ",
             rv->pre_vote ? "PreVote" : "vote", (ull)step_view->message->from);
     print_log_end(step_view->out, rv->last_log_index, rv->last_log_term);
     fprintf(step_view->out, ", and S%llu's log ", step_view->id);
@@ -82,8 +82,8 @@ static void explain_already_voted(const struct step_view *step_view)
 
     if (voted_for != RAFT_NO_SERVER && voted_for != step_view->message->from) {
         fprintf(step_view->out,
-                "no vote for S%llu: the voter, S%llu, has already voted for %s "
-                "in term %llu",
+                "S%llu's request is denied: the voter, S%llu, has already "
+                "voted for %s in term %llu",
                 (ull)step_view->message->from, step_view->id,
                 voted_for == step_view->after->id
                     ? "itself"
@@ -98,15 +98,15 @@ static void explain_pre_vote_rejection(const struct step_view *step_view)
 
     if (asked <= step_view->after->current_term) {
         fprintf(step_view->out,
-                "no PreVote for S%llu: it proposes term %llu, but S%llu is "
+                "the PreVote is denied: S%llu proposes term %llu, but S%llu is "
                 "already in term %llu",
                 (ull)step_view->message->from, (ull)asked, step_view->id,
                 (ull)step_view->after->current_term);
     } else if (step_view->after->voted_for != RAFT_NO_SERVER &&
                !step_view->after->vote_is_durable) {
         fprintf(step_view->out,
-                "no PreVote for S%llu: S%llu grants none until its vote for "
-                "term %llu is on disk",
+                "S%llu's PreVote is denied, because S%llu is still writing a "
+                "real vote for term %llu to disk",
                 (ull)step_view->message->from, step_view->id,
                 (ull)step_view->after->current_term);
     }
@@ -129,8 +129,8 @@ static void explain_active_leader(const struct step_view *step_view)
                 from, step_view->id, (ull)leader);
     } else {
         fprintf(step_view->out,
-                "S%llu's vote request is ignored, because S%llu cannot yet "
-                "rule out an active leader",
+                "S%llu's vote request is ignored, because S%llu must first "
+                "wait in case a leader is still active",
                 from, step_view->id);
     }
 }

@@ -173,8 +173,8 @@ static const char *rejection_reason(const struct player *player,
     case KV_SESSION_ENDED:
         return "there is no such session";
     case KV_STALE_SEQUENCE:
-        return "the session has already made a write with a higher sequence "
-               "number";
+        return "this write is out of date: its session has already used a "
+               "higher sequence number";
     case KV_NO_SESSION:
     case KV_DONE:
     case KV_TXN_TOO_LARGE:

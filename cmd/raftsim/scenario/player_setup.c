@@ -174,10 +174,11 @@ static enum player_result check_given(struct player *player,
     if (player->settings.config_in_log &&
         (log->count == 0 || log->terms[0] != 1 ||
          (log->words[0] != NULL && !is_word(log->words[0], members)))) {
-        return player_invalid(player, "log",
-                              "with the option config=log, entry 1 holds the "
-                              "initial configuration. Begin the list with a "
-                              "plain 1 (term 1, no command), as in log=1,2");
+        return player_invalid(
+            player, "log",
+            "with the option config=log, the first entry is the initial "
+            "configuration, so it must have term 1 and no command. For "
+            "example, log=1,2 is valid");
     }
     if (given->term == 0) {
         given->term = last;
@@ -333,10 +334,10 @@ enum player_result player_check_disks(struct player *player)
         checker_start(checker, i, server->id, &server->disk, &start);
     }
     if (checker_violation(checker) != NULL) {
-        result = player_invalid(
-            player, NULL,
-            "the `given` lines describe logs that are impossible in Raft: %s",
-            checker_violation(checker));
+        result = player_invalid(player, NULL,
+                                "the initial logs, set by the `given` "
+                                "commands, are impossible in Raft: %s",
+                                checker_violation(checker));
     }
     checker_destroy(checker);
     return result;

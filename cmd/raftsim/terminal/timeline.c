@@ -164,7 +164,8 @@ static bool parse_conditions(const struct timeline *timeline, const char *text,
             return false;
         }
         if (strcmp(conditions[*count].field, "read") == 0) {
-            *problem = "cannot wait for a read; check it in an `expect` line";
+            *problem =
+                "raftsim cannot search for `read`; use the `expect` command";
             return false;
         }
         (*count)++;
@@ -242,7 +243,7 @@ bool timeline_run_to(struct timeline *timeline, const char *text,
     if (position > 0) {
         timeline_seek(timeline, position);
     }
-    *problem = "no later event makes this condition true";
+    *problem = "the condition is never true in the rest of the scenario";
     return position > 0;
 }
 

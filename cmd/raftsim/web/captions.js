@@ -62,7 +62,7 @@ function diskCaption([set, mode = '']) {
   const captions = {
     'at-once': `Disk writes on ${servers} now complete immediately.`,
     'by-hand': `From now on, a disk write on ${servers} does not finish until a “persist” command allows it.`,
-    'snapshots-by-hand': `From now on, a snapshot on ${servers} does not reach the disk until a “publish” command allows it.`,
+    'snapshots-by-hand': `From now on, a snapshot on ${servers} stays unfinished until the scenario writes it to disk with the “publish” command.`,
     slow: `Each disk write on ${servers} now takes ${countText(ticks, 'tick')}.`,
     fails: `The next disk write on ${servers} will fail.`,
   };
@@ -114,7 +114,8 @@ const CAPTIONS = {
   heal: healCaption,
   disk: diskCaption,
   persist: ([server, count]) => `The disk of ${server} completes ${count ? countText(count, 'pending write') : 'its pending writes'}.`,
-  machine: ([set, mode]) => `From now on, committed entries on ${serversText(set)} are applied ${mode === 'at-once' ? 'immediately' : 'a few at a time; the rest wait for an “apply” command'}.`,
+  machine: ([set, mode]) => (mode === 'at-once' ? `From now on, committed entries on ${serversText(set)} are applied immediately.`
+    : `From now on, committed entries on ${serversText(set)} are applied slowly: one batch per message, tick or “apply” command.`),
   apply: ([server]) => `${server} applies the next few committed entries that were waiting.`,
   snapshot: ([server]) => `The scenario asks ${server} to take a snapshot of its state machine.`,
   publish: ([server]) => `${server} finishes writing its snapshot to disk.`,

@@ -203,7 +203,7 @@ function checkFigure3(servers, before) {
   const complete = leader && Object.keys(applied).findLast((index) => applied[index][3] <= leader.term);
   const says = {
     election: terms.length && `only one leader was elected in ${terms.length > 1 ? 'each of terms' : 'term'} ${terms.slice(-8).join(', ')}`,
-    append: lab.seen.looks && `no leader has overwritten or deleted its own entries (times this page has checked: ${lab.seen.looks})`,
+    append: lab.seen.looks && `no leader has overwritten or deleted its own entries (checked ${countText(lab.seen.looks, 'time')})`,
     matching: upTo > 0 && `the logs of ${servers.length} servers agree up to entry ${upTo}`,
     complete: complete && `${leader.name} has every committed entry up to index ${complete}`,
     machine: last && `no two servers applied different entries at any index up to ${last}`,

@@ -46,7 +46,7 @@ function drawWhy(all) {
   return [...all].sort((a, b) => rank(a) - rank(b)).map(({servers, place, values, taken, routine}) =>
     element('li', {class: routine ? 'hint' : ''}, `${servers} `,
       element('button', {class: 'link', 'data-rule': place, click: () => showRule(rules.get(place))}, place),
-      ` ${values || (taken ? '' : 'does not apply here: ') + rules.get(place).says}`));
+      ` ${values || (taken ? '' : 'This rule’s condition was false: ') + rules.get(place).says}`));
 }
 
 // ---- Mapping scenario events to positions on the playback slider ------------

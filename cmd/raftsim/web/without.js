@@ -79,7 +79,7 @@ async function goWithout(tag, seed = Date.now() % 1e9 + 1) {
       redraw('logs', view.servers, drawLogs);
       view = here;
     }
-    put(byId('now'), {text: `Searching for a safety violation: tried ${countScenarios(count)} without this rule …`});
+    put(byId('now'), {text: `Searching for a safety violation with rule ${tag} disabled: tried ${countScenarios(count)} …`});
     await new Promise((done) => { setTimeout(done); });
     // Abandon the search if the user has moved on to something else, such as another scenario or
     // tab.
@@ -87,7 +87,7 @@ async function goWithout(tag, seed = Date.now() % 1e9 + 1) {
   }
   const found = await shorten(player, lines, harm);
   openText(['title Raft without a rule', ...found,
-    `say The search tried ${countScenarios(count)}, and found this violation. Tick the checkbox at the top to see the same scenario with the rule.`, ''].join('\n'));
+    `say The simulator found this violation after trying ${countScenarios(count)} with rule ${tag} disabled. Tick the checkbox at the top to enable the rule and replay this scenario.`, ''].join('\n'));
   run();
 }
 

@@ -42,8 +42,8 @@ static int read_parameter(struct http_request *request, const char *name,
                 !json_is_valid_utf8(to, length))) {
         (void)snprintf(reason, sizeof(reason),
                        "%s must be UTF-8 text of at most 255 bytes, with %%XX "
-                       "for what a URL cannot hold: check the parameter's "
-                       "length, and percent-encode special characters",
+                       "for what a URL cannot hold: shorten the value, or fix "
+                       "its percent-encoding",
                        name);
     }
     text[length] = 0;
@@ -98,9 +98,8 @@ static int join_leader(struct http_request *request, const cJSON *json)
                    leader == NULL ? "" : leader);
     if (!http_is_own_address(request, address)) {
         return respond_error(request, 400,
-                             "leaderAddr is not the address of this node: this "
-                             "request must be sent to the server whose HTTP "
-                             "address is given in the field leaderAddr");
+                             "leaderAddr is not the address of this node: set "
+                             "leaderAddr to this server's HTTP address");
     }
     return respond_empty(request, 200);
 }
@@ -116,8 +115,7 @@ static int join_json(struct http_request *request, const cJSON *json)
     }
     return respond_error(request, 400,
                          "the body must have id and addr, or id, httpAddr and "
-                         "raftAddr: give the new server's id, and either the "
-                         "field addr or both httpAddr and raftAddr");
+                         "raftAddr: add the missing JSON fields");
 }
 
 int compat_join(struct http_request *request)

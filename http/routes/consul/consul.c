@@ -118,8 +118,8 @@ int consul_check_request(struct http_request *request)
         if (consul_find_param(request, parameters[i].name, &value) &&
             value.bytes > 0 && strcmp(value.text, parameters[i].only) != 0) {
             (void)snprintf(reason, sizeof(reason),
-                           "the only %s here is %s: this server supports no "
-                           "other value for that query parameter",
+                           "the only %s here is %s: use that value, or omit "
+                           "the query parameter",
                            parameters[i].name, parameters[i].only);
             return respond_error(request, parameters[i].status, reason);
         }
@@ -244,11 +244,9 @@ int consul_unknown_route(struct http_request *request)
         return respond_error(request, 401, "ACL support disabled");
     }
     if (strstr(unsupported, word) != NULL) {
-        return respond_error(
-            request, 501,
-            "this server keeps keys and sessions: it implements Consul's APIs "
-            "for keys and sessions, but not the service catalog or the API "
-            "that you requested");
+        return respond_error(request, 501,
+                             "this server keeps keys and sessions: the Consul "
+                             "API that you requested is not supported");
     }
     return response_send(
         request, &(struct http_response){.status = 404, .consul_index = 1});

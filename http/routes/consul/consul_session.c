@@ -155,9 +155,8 @@ static const char *parse_session(const struct http_request *request,
     if (has_other_checks(json, "Checks") ||
         has_other_checks(json, "NodeChecks") ||
         cJSON_GetArraySize(cJSON_GetObjectItem(json, "ServiceChecks")) > 0) {
-        return "Missing check: this server has no health checks; omit the "
-               "session's checks, or list only Consul's default check, "
-               "serfHealth";
+        return "Missing check: the session names a health check, but this "
+               "server has none; remove every check except serfHealth";
     }
     /* "Node" must be the first field of the session's JSON.
      * consul_session_node() searches by node name, and compares only the start
@@ -220,10 +219,8 @@ static int create(struct http_request *request, const uint8_t *value,
         if (outcome.result != KV_DONE && request->idempotency_key != NULL) {
             return respond_error(
                 request, 409,
-                "the number of Idempotency-Key was used for another write: the "
-                "sequence number in the Idempotency-Key header was already "
-                "used, so nothing was done; use a new sequence number for each "
-                "write");
+                "the number of Idempotency-Key was used for another write: "
+                "nothing was done; use a new sequence number for each write");
         }
     }
     session_id_format(operation.session, id);
@@ -391,9 +388,9 @@ static int respond_with_sessions(struct http_request *request, uint64_t id,
     return request_was_forwarded(request)
                ? respond_error(
                      request, 413,
-                     "the list is over 16 MiB long: a follower cannot relay so "
-                     "large a response; send the request directly to the "
-                     "leader, or add ?stale to read from the follower")
+                     "the list is over 16 MiB long: a follower cannot relay "
+                     "this many sessions; ask the leader directly, or add "
+                     "?stale to read from the follower")
                : send_in_parts(request, &list, index);
 }
 

@@ -173,9 +173,8 @@ static const char *read_operation(const cJSON *json, struct parsed *parsed,
         }
     }
     if (has_misnamed_value(json, op->type)) {
-        return "Value is missing and another field is unknown: a field name "
-               "may be misspelled; put the value, in base64, in the field "
-               "Value";
+        return "the operation has an unknown field and no \"Value\" field: "
+               "check the spelling of \"Value\"";
     }
     op->key = (const uint8_t *)key;
     op->key_bytes = strlen(key);

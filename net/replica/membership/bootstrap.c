@@ -147,8 +147,8 @@ void bootstrap_wait_reason(const struct server *server, char *reason,
             missing = missing != NULL ? missing : peer;
         } else if (hello->cluster_id != 0) {
             snprintf(reason, bytes,
-                     "an existing cluster to add this server: %s is already a "
-                     "member; use %s%s",
+                     "%s already belongs to a cluster, which must add this "
+                     "server; use %s%s",
                      peer, server->options->advice->to_add,
                      server->options->advice->if_majority_lost);
             return;
@@ -165,15 +165,16 @@ void bootstrap_wait_reason(const struct server *server, char *reason,
     }
     *reason = '\0';
     if (missing != NULL) {
-        snprintf(reason, bytes, "%s to be up", missing);
+        snprintf(reason, bytes, "%s is not up yet", missing);
     } else if (older != NULL) {
         snprintf(reason, bytes,
-                 "%s: that server runs an older version. Upgrade that server, "
-                 "or list it first in its own peer list: in older versions, "
-                 "the first peer creates the cluster",
+                 "%s runs an older version, which creates a cluster only if it "
+                 "is first in its own peer list. Upgrade that server, or "
+                 "reorder its list",
                  older);
     } else if (bootstrapper != NULL) {
-        snprintf(reason, bytes, "%s to bootstrap the cluster", bootstrapper);
+        snprintf(reason, bytes, "%s has not bootstrapped the cluster yet",
+                 bootstrapper);
     }
 }
 
@@ -224,11 +225,10 @@ void bootstrap_check_peers(struct server *server, char *reason, size_t bytes)
             peer.open ? net_hello_of(server->net, peer.server_id) : NULL;
 
         if (peer.other_machine[0] != '\0') {
-            snprintf(
-                reason, bytes,
-                "%s: that server runs the state machine '%s' instead of '%s'",
-                peer.address, peer.other_machine,
-                server->options->machine_name);
+            snprintf(reason, bytes,
+                     "%s runs the state machine '%s' instead of '%s'",
+                     peer.address, peer.other_machine,
+                     server->options->machine_name);
             return;
         }
         /* Compare --peers lists only with connected peers that have no cluster
@@ -240,15 +240,16 @@ void bootstrap_check_peers(struct server *server, char *reason, size_t bytes)
         }
         if (lists_differ(server, own_sum, &hello->details)) {
             snprintf(reason, bytes,
-                     "%s: that server lists different initial servers than "
-                     "this one; give every server the same %s",
+                     "%s lists different initial servers than this one; give "
+                     "every server the same %s",
                      peer.address, server->options->advice->peers_setting);
             return;
         }
         if (*reason == '\0' && hello->details.initial_id_sum == 0) {
-            snprintf(reason, bytes,
-                     "%s to connect to all of the cluster's initial servers",
-                     peer.address);
+            snprintf(
+                reason, bytes,
+                "%s has not yet connected to every server in its peer list",
+                peer.address);
         }
     }
 }

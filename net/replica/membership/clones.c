@@ -174,18 +174,16 @@ bool clones_must_yield(const struct server *server, char *reason, size_t bytes)
     if (has_conflicting_writes(server)) {
         snprintf(reason, bytes,
                  "%.90s has a cluster made of the same data, and only one may "
-                 "go on: two clusters were created from the same data. To keep "
-                 "the other cluster, give this server an empty data directory. "
-                 "To keep this cluster, give the other server an empty one and "
-                 "restart this server",
+                 "go on: choose one cluster. To keep the other cluster, empty "
+                 "this server's data directory. To keep this cluster, empty "
+                 "the other server's data directory and restart this server",
                  clones->first.http);
     } else if (clones->must_yield) {
-        snprintf(
-            reason, bytes,
-            "it joins the cluster of %.90s, made of the same data: this server "
-            "is leaving a duplicate of that cluster%s%s; if that cluster is "
-            "permanently gone, restart this server to stop waiting",
-            clones->first.http, *rejection == '\0' ? "" : ": ", rejection);
+        snprintf(reason, bytes,
+                 "it joins the cluster of %.90s, made of the same data: this "
+                 "server is waiting to be added to that cluster%s%s. If that "
+                 "cluster is permanently gone, restart this server",
+                 clones->first.http, *rejection == '\0' ? "" : ": ", rejection);
     }
     return clones->must_yield;
 }

@@ -89,8 +89,8 @@ void join_on_invite(struct server *server, const struct net_hello *by)
         char message[96];
 
         snprintf(message, sizeof message,
-                 "refused an invitation to join a cluster: the sender is not "
-                 "listed in this server's %s",
+                 "refused to join a cluster: the server that asked is not in "
+                 "this server's %s",
                  server->options->advice->peers_setting);
         log_begin(&line, LOG_WARN, message);
         log_text(&line, "by", by->raft_address);

@@ -24,10 +24,9 @@ void leader_transfer_submit(struct server *server, struct request *request)
         results_add_admin(server, request, REQUEST_CONFLICT,
                           "leadership is being handed over already: try again");
     } else if (error != RAFT_OK) {
-        results_add_admin(
-            server, request, REQUEST_FAILED,
-            "that server is no other voter of this cluster: transfer "
-            "leadership to a voter other than the current leader");
+        results_add_admin(server, request, REQUEST_FAILED,
+                          "that server is no other voter of this cluster: "
+                          "choose a voter other than the current leader");
     } else {
         *leader_transfer = (struct leader_transfer){
             request, to,

@@ -242,9 +242,8 @@ check_compatible(const struct server *server, const struct net_peer_stats *peer,
         peer->protocol_version <
             server->machine.min_protocol_version(server->machine.self)) {
         return fail(reason, bytes,
-                    "%s is too old to read what this cluster holds: that "
-                    "server's software version does not support the cluster's "
-                    "data; upgrade it, then try again",
+                    "%s is too old to read what this cluster holds: upgrade "
+                    "that server's software, then try again",
                     peer->address);
     }
     return NEW_MEMBERS_READY;
@@ -280,9 +279,8 @@ static enum new_members_state identify(struct server *server, size_t i,
     }
     if (is_member(server, peer.responder_id)) {
         return fail(reason, bytes,
-                    "at %s is a member that has another address: the server "
-                    "that you are adding is already a member under another "
-                    "address; remove it first, then add it at its new address",
+                    "at %s is a member that has another address: to move a "
+                    "member, remove it first, then add it at its new address",
                     member->address);
     }
     if (!peer.open && !peer.foreign && peer.other_machine[0] == '\0') {
@@ -391,17 +389,15 @@ static enum new_members_state switch_foreign_servers(struct server *server,
             ask_to_switch(server);
         }
         if (peer_at(server, member->address, &peer) && peer.declined) {
-            return fail(
-                reason, bytes,
-                "%s has a cluster of its own and stays in it: that server's "
-                "cluster holds data or is adding members, so it cannot join "
-                "this one; restart it with an empty directory",
-                member->address);
+            return fail(reason, bytes,
+                        "%s has a cluster of its own and stays in it: to add "
+                        "that server, restart it with an empty directory",
+                        member->address);
         }
         snprintf(reason, bytes,
-                 "%s has not left its own cluster in time: the new server "
-                 "started as a single-server cluster, and has not yet switched "
-                 "to this cluster; check its log, then try again",
+                 "%s has not left its own cluster in time: a server must leave "
+                 "its single-server cluster to join this one. Check that "
+                 "server's log messages, then try again",
                  member->address);
         return NEW_MEMBERS_WAITING;
     }
@@ -436,8 +432,8 @@ bool new_members_declined(const struct server *server, char *reason,
 
     snprintf(reason, bytes,
              "a new server does not catch up with the log; the members are as "
-             "they were: the new server could not catch up, so it was not "
-             "added; check its disk and network, then add it again");
+             "they were: check the new server's disk and network, then add it "
+             "again");
     for (size_t i = 0; i < wanted->member_count; i++) {
         const struct raft_member *member = &wanted->members[i];
         struct net_peer_stats peer;
@@ -447,20 +443,19 @@ bool new_members_declined(const struct server *server, char *reason,
             continue;
         }
         if (peer.open && !peer.connected) {
-            snprintf(
-                reason, bytes,
-                "%s was invited and stays blank: the new server did not join. "
-                "If it was started with %s, only the servers in that list can "
-                "add it (see its log); the membership is unchanged",
-                member->address, server->options->advice->peers_setting);
+            snprintf(reason, bytes,
+                     "%s was invited and stays blank: the new server refused "
+                     "to join, so the membership is unchanged. If it was "
+                     "started with %s, it accepts only the servers named there",
+                     member->address, server->options->advice->peers_setting);
             return true;
         }
         if (!peer.open) {
-            snprintf(reason, bytes,
-                     "%s does not answer any more; the members are as they "
-                     "were: the new server stopped responding, so it was not "
-                     "added; check that it is running, then add it again",
-                     member->address);
+            snprintf(
+                reason, bytes,
+                "%s does not answer any more; the members are as they "
+                "were: check that the new server is running, then add it again",
+                member->address);
         }
     }
     return false;

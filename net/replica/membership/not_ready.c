@@ -16,13 +16,14 @@ void not_ready_join_reason(const struct server *server, char *reason,
     const struct server_options *options = server->options;
 
     if (options->join[0] != '\0') {
-        snprintf(reason, bytes, "the cluster of %.200s to admit this server",
+        snprintf(reason, bytes,
+                 "the cluster at %.200s has not added this server yet",
                  options->join);
         return;
     }
     snprintf(reason, bytes,
-             "a cluster to add this server: %s. If this is the cluster's first "
-             "server, %s",
+             "no cluster has added this server yet: %s. If this is the "
+             "cluster's first server, %s",
              server->options->advice->to_join,
              server->options->advice->to_bootstrap);
 }
@@ -49,7 +50,7 @@ void not_ready_uninitialized_reason(const struct server *server, char *reason,
     const char *const rejection = server->join.rejection_reason;
 
     snprintf(reason, bytes, "%s%s%s%s",
-             *waiting_for == '\0' ? "starting" : "blank: waiting for ",
+             *waiting_for == '\0' ? "starting" : "blank: waiting because ",
              waiting_for, *rejection == '\0' ? "" : ": ", rejection);
 }
 
@@ -158,8 +159,8 @@ void not_ready_leaderless_reason(const struct server *server, char *reason,
     } else if (voters.yes >= voters.majority) {
         snprintf(prefix, sizeof prefix,
                  "no leader is known yet: %zu of %zu members up, which is "
-                 "enough to elect one. If this persists, this server may have "
-                 "been removed from the cluster:",
+                 "enough for an election. If no leader contacts this server, "
+                 "it may have been removed from the cluster:",
                  voters.yes, voters.voters);
         write_join_advice(server, prefix, reason, bytes);
     } else {

@@ -56,29 +56,28 @@ bool self_bootstrap_must_yield(const struct server *server, char *reason,
     const char *const join_flag = server->options->advice->join_flag;
 
     if (join_flag == NULL) {
-        snprintf(
-            reason, bytes,
-            "a member of another cluster, at %s, looks for the server that was "
-            "here: that cluster lists this server's address as a member's; add "
-            "this server with %s, or stop the server that is contacting it",
-            self_bootstrap->expected_by.raft_address,
-            server->options->advice->to_add);
+        snprintf(reason, bytes,
+                 "the server at %s belongs to another cluster, which expects a "
+                 "member at this server's address: use %s to add this server, "
+                 "or stop that server",
+                 self_bootstrap->expected_by.raft_address,
+                 server->options->advice->to_add);
         return true;
     }
     if (*join == '\0') {
         snprintf(reason, bytes,
                  "a member of another cluster looks for the server that was "
-                 "here: that cluster lists this server's address as a "
-                 "member's; to rejoin, start this server with %s %s, or stop "
-                 "the server that is contacting it",
+                 "here: that cluster expects a member at this address. To join "
+                 "that cluster, start this server with %s %s; otherwise, stop "
+                 "the other server",
                  join_flag, self_bootstrap->expected_by.http_address);
         return true;
     }
     const char *const rejection = server->join.rejection_reason;
 
     snprintf(reason, bytes,
-             "its own cluster holds nothing: this server has no data, and is "
-             "waiting for the cluster of %.150s to admit it%s%s",
+             "its own cluster holds nothing: this server has no data, so it is "
+             "waiting to join the cluster at %.150s instead%s%s",
              join, *rejection == '\0' ? "" : ": ", rejection);
     return true;
 }
@@ -98,11 +97,11 @@ void self_bootstrap_on_expected(struct server *server,
         return;
     }
     self_bootstrap->warned = true;
-    log_begin(
-        &line, LOG_WARN,
-        self_bootstrap_must_yield(server, reason, sizeof reason)
-            ? "rejecting all requests"
-            : "another cluster expects one of its members at this address");
+    log_begin(&line, LOG_WARN,
+              self_bootstrap_must_yield(server, reason, sizeof reason)
+                  ? "rejecting all requests"
+                  : "a server from a different cluster is trying to reach a "
+                    "member at this address");
     log_text(&line, "why", reason);
     log_text(&line, "sought_by", by->raft_address);
     log_end(&line);

@@ -57,10 +57,9 @@ static int discard_old_cluster(struct server *server, uint64_t into)
     raft_assert(server->pending.count == 0);
     reads_complete_all(server, REQUEST_NOT_LEADER);
     writes_complete_all(server, REQUEST_NOT_LEADER);
-    snapshots_complete_requests(
-        server, REQUEST_FAILED,
-        "this server joins another cluster: the snapshot was cancelled, "
-        "because this server is leaving its current cluster");
+    snapshots_complete_requests(server, REQUEST_FAILED,
+                                "this server joins another cluster: the "
+                                "snapshot that you requested was cancelled");
     snapshots_close(server);
     server->snapshots = (struct snapshots){0};
     raft_node_destroy(server->node);
@@ -111,8 +110,8 @@ static int switch_to(struct server *server, const struct net_hello *by)
     int code;
 
     log_begin(&line, LOG_INFO,
-              "this server is joining another cluster, and leaving the one "
-              "that it created, which has accepted no writes");
+              "this server is joining another cluster; no data is lost, "
+              "because its own cluster accepted no writes");
     log_id(&line, "cluster", by->cluster_id);
     log_text(&line, "asked_by", by->raft_address);
     log_end(&line);

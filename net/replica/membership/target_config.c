@@ -287,8 +287,8 @@ bool target_config_has_quorum(const struct server *server, char *reason,
         }
     }
     snprintf(reason, bytes,
-             "not heard: cannot reach %s. The change would leave %zu of %zu "
-             "members up, and each write needs %zu: nothing was changed",
+             "not heard: cannot reach %s. After the change, only %zu of %zu "
+             "members would be up, but writes need %zu: nothing was changed",
              unreachable, reachable, count, majority);
     const char *const force_option = server->options->advice->force_option;
 

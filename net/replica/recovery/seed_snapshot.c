@@ -26,10 +26,9 @@ int seed_snapshot_choose_index(raft_index last, raft_index *index,
     }
     *error = (struct storage_error){.problem = STORAGE_EIO};
     (void)snprintf(error->text, sizeof(error->text),
-                   "this machine's clock seems to be behind. A recovered "
-                   "cluster computes its first log index from the current "
-                   "time, and that index must be higher than the old last "
-                   "index, %llu: correct the clock, then try again",
+                   "this machine's clock seems to be behind: recovery uses the "
+                   "time in microseconds as the next log index, which must be "
+                   "above %llu. Correct the clock, then try again",
                    (unsigned long long)last);
     return -1;
 }

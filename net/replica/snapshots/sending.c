@@ -58,9 +58,9 @@ static void on_transfer_restarted(struct server *server,
     (void)snapshot_retry_failed(&peer->again, &peer->of, now);
     hello = net_hello_of(server->net, peer->to);
     log_begin(&line, LOG_WARN,
-              "a follower restarted the transfer of a snapshot that it had "
-              "fully received: the follower failed to install it or was "
-              "restarted; see that server's log");
+              "a follower asked again for a snapshot that it had fully "
+              "received; check the follower's log messages for a restart or a "
+              "failed installation");
     log_text(&line, "name", hello != NULL ? hello->name : "");
     log_id(&line, "id", peer->to);
     log_u64(&line, "index", peer->of.last_index);

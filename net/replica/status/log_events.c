@@ -201,9 +201,9 @@ static void log_own_address(const struct server *server,
         return;
     }
     log_begin(&line, LOG_INFO,
-              "the configuration lists an old address for this server: if the "
-              "old address stops working, the leader will switch to the "
-              "address that this server announces");
+              "the configuration lists an old address for this server: no "
+              "action is needed, because the leader switches to the new "
+              "address once the old one stops working");
     log_text(&line, "known", config->members[slot].address);
     log_text(&line, "announced", server->raft_advertise);
     log_end(&line);

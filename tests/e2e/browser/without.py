@@ -65,7 +65,7 @@ EFFECTS = {
     'LDR_4': 'no longer happens: S. commits',
     'CM_1': 'does not count entry . as committed yet: a majority has it, but it is from term ., not the current term .',
     'PS_1': 'no longer happens: S. leads term', 'AE_1': 'reject S..s AppendEntries: it is from term ., and term . has already begun',
-    'AE_2': 'rejects S..s AppendEntries: the preceding entry', 'AE_3': 'deletes entry .: the leader has a conflicting'}
+    'AE_2': 'rejects S..s AppendEntries: the preceding entry', 'AE_3': 'deletes entry .: at index ., the leader.s log has a different'}
 
 
 class Without(Student):
@@ -167,7 +167,7 @@ class Without(Student):
         self.assertEqual(browser.run('return [1, 2].map(countScenarios)'), ['1 random scenario', '2 random scenarios'])
         for tag, effect in EFFECTS.items():
             browser.run('goWithout(...arguments)', tag, SEED)
-            browser.until("TRIAL.exec(played)?.[3] === arguments[0] && story.includes('The search tried')", tag, seconds=120)
+            browser.until("TRIAL.exec(played)?.[3] === arguments[0] && story.includes('found this violation after trying')", tag, seconds=120)
             self.assertLessEqual(browser.run('return Number(/tried (\\d+)/.exec(story)[1])'), MAX_SCENARIOS)
             browser.until("document.querySelector('#now.problem') && !time.isRunning")
             self.assertIn('Fig3:', browser.run('return whole.error'))
@@ -188,4 +188,4 @@ class Without(Student):
             Simulator.of = (module) => new Promise((done) => { setTimeout(() => done(of(module)), 500); });
             return openLesson('CND_2')""")
         browser.click('[data-search=CND_2]')
-        browser.until("story.includes('The search tried')", seconds=120)
+        browser.until("story.includes('found this violation after trying')", seconds=120)

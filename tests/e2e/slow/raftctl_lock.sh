@@ -67,7 +67,7 @@ case_outage() {
     kill_node 1
     all_end "no server answers" 76
     like "the reason" "$(<"$here/said")" \
-        'raftctl: k: the lock is lost: raftctl could not renew its session with the cluster in time: no server*'
+        'raftctl: k: the lock is lost: raftctl could not renew the lock in time: no server*'
     wait_until 10 grep -q 'still waiting' "$here/standby" ||
         fail "the standby says: $(<"$here/standby")"
     start_node 1

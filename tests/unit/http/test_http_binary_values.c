@@ -140,8 +140,8 @@ PAIR_TEST(a_follower_says_where_a_long_list_is, pair)
 {
     static const struct http_exchange ask[] = {
         {"GET", "/v1/session/list", NULL, 413,
-         "the list is over 16 MiB long: a follower cannot relay so large a "
-         "response; send the request directly to the leader, or add ?stale to "
+         "the list is over 16 MiB long: a follower cannot relay this many "
+         "sessions; ask the leader directly, or add ?stale to "
          "read from the follower"}};
 
     begin_long_list(pair->leader);

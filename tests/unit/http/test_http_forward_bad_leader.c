@@ -134,7 +134,8 @@ PAIR_TEST(a_write_to_v1_is_sent_on_once, pair)
                     "", request_log, sizeof(request_log));
 
     assert_int_equal(reply.status, 500);
-    assert_non_null(strstr((char *)reply.body, "it may or may not happen"));
+    assert_non_null(
+        strstr((char *)reply.body, "the change may or may not happen"));
     http_client_response_free(&reply);
     (void)close(fd);
 }
@@ -155,9 +156,8 @@ PAIR_TEST(a_leader_without_v1_is_no_answer, pair)
     assert_int_equal(reply.status, 500);
     assert_non_null(
         strstr((char *)reply.body,
-               "the leader is of an older version, without /v1: the leader's "
-               "version does not support the Consul API (/v1), so nothing was "
-               "done; upgrade the leader"));
+               "the leader is of an older version, without /v1: nothing was "
+               "done; upgrade the leader to use the Consul API"));
     http_client_response_free(&reply);
     (void)close(fd);
 }
@@ -237,8 +237,8 @@ PAIR_TEST(who_does_not_answer_is_not_waited_for, pair)
     static const struct http_exchange transfer[] = {
         {"POST", "/cluster/transfer", NODE, 504,
          "{\"title\":\"Gateway Timeout\",\"status\":504,\"detail\":"
-         "\"no answer from the leader: it may or may not happen. A write "
-         "with an Idempotency-Key can be sent again safely\"}"}};
+         "\"no answer from the leader: the change may or may not happen. "
+         "Retrying is safe if the write has an Idempotency-Key header\"}"}};
     char address[64];
     const int fd = listen_anywhere(address); /* connects, and that is all */
 

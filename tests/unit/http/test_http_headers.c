@@ -228,8 +228,8 @@ HTTP_TEST_AS(a_refused_head_is_told_why, f, setup)
         {413, POST "Content-Length: 99999999\r\n\r\n",
          "the body is over 8 MiB long: split it into smaller requests"},
         {400, "GET /livez HTTP/1.1\r\nHost: localhost:$P\nA: b\r\n\r\n",
-         "each line of the head must end in CR LF: a request line or header "
-         "ends in a bare LF"},
+         "each line of the head must end in CR LF: this request has a line "
+         "that ends in LF alone"},
         {400, GET "A : b\r\n\r\n",
          "there must be no blank before the colon of a header: remove the "
          "space after the header name"},
@@ -247,19 +247,18 @@ HTTP_TEST_AS(a_refused_head_is_told_why, f, setup)
         {501, "get /livez" LOCAL "\r\n",
          "unknown method: use GET, HEAD, POST, PUT or DELETE, in upper case"},
         {400, "GET /key/a b" LOCAL "\r\n",
-         "not a request this server reads: the request is malformed. In a "
-         "path, encode a space as %20 and each non-ASCII byte as %XX"},
+         "not a request this server reads: the request is malformed. "
+         "In the path, write a space as %20, and percent-encode non-ASCII "
+         "characters"},
         {400, POST "Idempotency-Key: a:0\r\nContent-Length: 23\r\n\r\n" BODY,
          "Idempotency-Key is SESSION:NUMBER, with a session of PUT "
-         "/v1/session/create and a number from 1: in this header, SESSION must "
-         "be an id returned by PUT /v1/session/create, and NUMBER must be 1 or "
-         "higher"},
+         "/v1/session/create and a number from 1: use the session id that this "
+         "request returned, and count your writes from 1"},
         {409,
          POST "Idempotency-Key: "
               "00000000-0000-8000-8000-00000000000a:1\r\nContent-Length: "
               "23\r\n\r\n" BODY,
-         "the session of Idempotency-Key has ended: the session named in the "
-         "Idempotency-Key header no longer exists, so nothing was done; create "
+         "the session of Idempotency-Key has ended: nothing was done; create "
          "a new session"},
         {405, "PUT /key/a" LOCAL "Content-Length: 0\r\n\r\n",
          "allowed here: GET, HEAD, DELETE; to write, POST /key"},

@@ -217,11 +217,11 @@ static const struct {
     {"pair 2: the key is a duplicate or out of order",
      {{60, 2, 1}, {63, 4, 4}}},
     {"pair 3: the key is a duplicate or out of order", {{95, 1, 'a'}}},
-    {"pair 3: its last change is recorded at log index 0, outside the valid "
-     "range of 1 to 7",
+    {"pair 3: the pair claims to have been written at log index 0, but the "
+     "snapshot covers only entries 1 to 7",
      {{87, 8, 0}}},
-    {"pair 3: its last change is recorded at log index 8, outside the valid "
-     "range of 1 to 7",
+    {"pair 3: the pair claims to have been written at log index 8, but the "
+     "snapshot covers only entries 1 to 7",
      {{87, 8, 8}}},
     /* The third pair would be taken for values of the others. */
     {"declares 25 bytes of keys and values, but contains",

@@ -122,10 +122,10 @@ SEAL_TEST(others_are_refused_and_each_side_says_why_once)
     t_u64_eq(count_of(a, "the peer has no TLS key: "), 1);
     t_u64_eq(count_of(a, "not in raftd's peer protocol"), 1);
     t_u64_eq(count_of(a, "warning: peer unreachable"), 2);
-    t_u64_eq(count_of(a, "no TLS key in common: "), 3);
+    t_u64_eq(count_of(a, "no TLS key in common. "), 3);
     t_u64_eq(other_key->log_count, 2);
     t_u64_eq(count_of(other_key, "rejected from="), 1);
-    t_u64_eq(count_of(other_key, "no TLS key in common: "), 2);
+    t_u64_eq(count_of(other_key, "no TLS key in common. "), 2);
     t_u64_eq(no_key->log_count, 2);
     t_u64_eq(count_of(no_key, "rejected from="), 1);
     t_u64_eq(count_of(no_key, "the peer requires a TLS key: "), 2);
@@ -165,7 +165,7 @@ SEAL_TEST(a_certificate_does_not_stand_for_a_key)
     UNTIL(mock_peer_accept(&other, listen_fd));
     SSL_set_fd(ssl, other.fd);
     UNTIL(SSL_accept(ssl) > 0 || a->log_count > 0);
-    t_u64_eq(count_of(a, "no TLS key in common: "), 1);
+    t_u64_eq(count_of(a, "no TLS key in common. "), 1);
     SSL_free(ssl);
     mock_peer_close(&other);
     close(listen_fd);

@@ -38,8 +38,8 @@ static const struct {
     {false,
      {.type = REQUEST_TRANSFER, .to = 99},
      REQUEST_FAILED,
-     "that server is no other voter of this cluster: transfer leadership to a "
-     "voter other than the current leader"},
+     "that server is no other voter of this cluster: choose a voter other than "
+     "the current leader"},
     {true,
      {.type = REQUEST_CHANGE_MEMBERS,
       .change = REQUEST_MEMBERS_SET,
@@ -67,8 +67,8 @@ static const struct {
       .members = twice,
       .member_count = 2},
      REQUEST_CONFLICT,
-     "localhost:2 is a server that the list names already: the member list "
-     "contains a duplicate; list each server only once"},
+     "localhost:2 is a server that the list names already: list each server "
+     "only once"},
 };
 
 SESSIONS_TEST(an_operator_is_told_why_not)

@@ -65,7 +65,8 @@ NET_TEST(the_first_address_that_is_announced_founds)
         const struct test_peer *self =
             given_peers(self_peer_index, other->listen);
 
-        assert_string_equal(strstr(waits_for(), " to be up"), " to be up");
+        assert_string_equal(strstr(waits_for(), " is not up yet"),
+                            " is not up yet");
         UNTIL(test_peer_open_to(self, OTHER));
         for (size_t i = 0; i < T_COUNT(rows); i++) {
             strcpy(server.raft_advertise, rows[i].own);
@@ -85,7 +86,7 @@ NET_TEST(nobody_founds_beside_a_cluster)
 
     strcpy(server.raft_advertise, "0:1"); /* before all others */
     UNTIL(test_peer_open_to(self, OTHER));
-    assert_non_null(strstr(waits_for(), "is already a member"));
+    assert_non_null(strstr(waits_for(), "already belongs to a cluster"));
 }
 
 /* Versions up to 4 found if they are the first of their own list. */
@@ -102,9 +103,9 @@ NET_TEST(nobody_founds_beside_an_older_version)
     mock_peer_send_hello(&old, OTHER, 0, SELF);
     UNTIL(test_peer_open_to(self, OTHER));
     assert_non_null(strstr(
-        waits_for(), ": that server runs an older version. Upgrade that "
-                     "server, or list it first in its own peer list: in older "
-                     "versions, the first peer creates the cluster"));
+        waits_for(),
+        " runs an older version, which creates a cluster only if it is first "
+        "in its own peer list. Upgrade that server, or reorder its list"));
     mock_peer_close(&old);
     close(listen_fd);
 }

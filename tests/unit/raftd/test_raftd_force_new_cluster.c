@@ -57,7 +57,7 @@ TEST(force_without_confirmation_tells_what_is_known)
     report_has(&fixture, "term        3\n");
     report_has(&fixture, "snapshot    none\n");
     report_has(&fixture, "entries 1 to 5, last term 2\n");
-    report_has(&fixture, "index 1:\n");
+    report_has(&fixture, "log entry 1:\n");
     report_has_id(&fixture, "            ", fixture.id);
     report_has(&fixture, " one:1 voter, this server\n");
     report_has(&fixture, "0000000000000003 three:3 voter\n");
@@ -271,10 +271,9 @@ TEST(force_refuses_a_log_of_a_later_time)
     advertise_new(&fixture);
     recovery_assert_rejected(
         &fixture, EXIT_IO,
-        "this machine's clock seems to be behind. A recovered cluster computes "
-        "its first log index from the current time, and that index must be "
-        "higher than the old last index, 1152921504606846976: correct the "
-        "clock, then try again\n");
+        "this machine's clock seems to be behind: recovery uses the time in "
+        "microseconds as the next log index, which must be above "
+        "1152921504606846976. Correct the clock, then try again\n");
     recovery_destroy(&fixture);
 }
 

@@ -89,7 +89,7 @@ TEST(a_name_with_ipv6_alone_is_refused_as_such)
     static const char *const rows[][2] = {
         {"raftd -haddr six:1",
          "-haddr six:1: the host has only IPv6 addresses; raftd listens only "
-         "on IPv4; to use a proxy, see docs/configuration.md#ipv6\n"},
+         "on IPv4. For IPv6, use a proxy (docs/configuration.md#ipv6)\n"},
         {"raftd -raddr six:1",
          "-raddr six:1: the host has only IPv6 addresses"},
         {"raftd -raddr none:1",

@@ -133,10 +133,9 @@ TEST_AROUND(he_is_asked_as_raft_example_is, set_up, tear_down)
     assert_string_equal(heard, head);
 }
 
-#define STAYS                                                                  \
-    "raftd-2.raftd.default.svc.cluster.local:9081 has a cluster of its own "   \
-    "and stays in it: that server's cluster holds data or is adding members, " \
-    "so it cannot join this one; restart it with an empty directory"
+#define STAYS                                                                \
+    "raftd-2.raftd.default.svc.cluster.local:9081 has a cluster of its own " \
+    "and stays in it: to add that server, restart it with an empty directory"
 
 TEST_AROUND(a_long_reason_is_kept_to_its_end, set_up, tear_down)
 {

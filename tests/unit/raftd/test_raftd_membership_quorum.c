@@ -101,9 +101,10 @@ static void is_refused(const char *why)
     assert_false(status.changing);
 }
 
-#define REFUSED                                                             \
-    "not heard: cannot reach party. The change would leave 1 of 2 members " \
-    "up, and each write needs 2: nothing was changed. Add ?force to do it " \
+#define REFUSED                                                              \
+    "not heard: cannot reach party. After the change, only 1 of 2 members "  \
+    "would be up, but writes need 2: nothing was changed. Add ?force to do " \
+    "it "                                                                    \
     "anyway; writes then fail until enough members are back"
 
 static const struct request_member one = {.id = 1}, two = {.id = AWAY},

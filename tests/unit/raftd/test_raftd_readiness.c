@@ -39,8 +39,8 @@ static void given_blank(void)
  * a number with zeros before it. */
 TEMP_DIR_TEST(the_whole_reason_is_shown, temp_dir)
 {
-    static const char says[] =
-        " is already a member; use PUT /cluster on that cluster";
+    static const char says[] = " already belongs to a cluster, which must add "
+                               "this server; use PUT /cluster on that cluster";
     const struct test_peer *other = test_peer_create_open(2, 7);
     struct test_peer *self = test_peer_create_open(1, 0);
     const char *behind_127 = other->listen + 3;
@@ -57,11 +57,7 @@ TEMP_DIR_TEST(the_whole_reason_is_shown, temp_dir)
     test_peer_dial_address(self, 0, options.peers[0]);
     UNTIL(test_peer_open_to(self, 2));
     why = why_not_ready(temp_dir);
-    assert_int_equal(
-        strncmp(why,
-                "blank: waiting for an existing cluster to add this server: 00",
-                61),
-        0);
+    assert_int_equal(strncmp(why, "blank: waiting because 00", 25), 0);
     assert_non_null(strstr(why, behind_127));
     assert_string_equal(strstr(why, behind_127) + strlen(behind_127), says);
     (void)test_peer_teardown(NULL);
@@ -72,7 +68,8 @@ TEMP_DIR_TEST(a_server_alone_waits_for_an_invitation, temp_dir)
     given_blank();
     assert_string_equal(
         why_not_ready(temp_dir),
-        "blank: waiting for a cluster to add this server: start this server "
+        "blank: waiting because no cluster has added this server yet: start "
+        "this server "
         "with -join HOST:PORT (a member's HTTP address), or add it with PUT "
         "/cluster. If this is the cluster's first server, start it with "
         "-bootstrap");
@@ -83,8 +80,8 @@ TEMP_DIR_TEST(who_asks_waits_for_those_it_asks, temp_dir)
     given_blank();
     strcpy(options.join, "localhost:8080");
     assert_string_equal(why_not_ready(temp_dir),
-                        "blank: waiting for the cluster of localhost:8080 to "
-                        "admit this server");
+                        "blank: waiting because the cluster at localhost:8080 "
+                        "has not added this server yet");
 }
 
 TEST(a_lease_ends_with_its_last_tick)

@@ -82,7 +82,7 @@ TEST(fig2_ps1_what_is_not_on_disk_is_seen)
     send_with_disk(&vote, &later, NULL);
     send_with_disk(
         &numbered, &old_term,
-        "Fig2:PS.1: S1 sent a message to S2 before saving the state that");
+        "Fig2:PS.1: S1 sent a message to S2 before saving its earlier changes");
     send_with_disk(&numbered, &all, NULL);
     send_with_disk(
         &acknowledged, &all,

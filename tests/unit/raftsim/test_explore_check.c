@@ -121,7 +121,7 @@ TEST_AROUND(disk_has_another_snapshot_than_the_core, begin, end)
 TEST_AROUND(log_and_snapshot_differ, begin, end)
 {
     executor.server.disk.snapshot.bytes[STATE_CODEC_CHUNK_BYTES + 3]++;
-    assert_found("differs from the one in its log at index 3");
+    assert_found("snapshot and log disagree about entry 3");
 }
 
 TEST_AROUND(something_else_was_applied, begin, end)
@@ -176,6 +176,6 @@ TEST_AROUND(node_sends_before_the_disk_is_done, begin, end)
     assert_string_equal(
         executor.violation,
         "Fig2:PS.1: the rule to persist state before responding is violated: "
-        "S1 sent a message to S2 before saving the state that the message "
-        "depends on to disk");
+        "S1 sent a message to S2 before saving its earlier changes to the "
+        "term, vote or log to disk");
 }

@@ -30,8 +30,8 @@ static const struct trial trials[] = {
     {"PS_1",
      "disk S1 slow=60\nelect S1 term=1 votes=S2\nrun\ncrash S1\nrestart S1\n"
      "elect S1 term=1\n",
-     "Fig3:ES: S1 won two elections in term 1; as leader for the second time, "
-     "it could create a different entry with the same index and term"},
+     "Fig3:ES: S1 won two elections in term 1, so it could create two "
+     "different entries with the same index and term"},
     {"UP_1", "elect S1 term=1\nput S1 x=1\ndrop S1>S3\nrun\nelect S3 term=2\n",
      "Fig3:LC: S3 is leader of term 2 but lacks committed entry 1"},
     {"LDR_4", "elect S1 term=1\nput S1 x=1\ndrop S1>*\nrun\nelect S2 term=2\n",

@@ -177,8 +177,8 @@ TEST(clients_hear_what_came_of_a_numbered_write)
                    "applied S1 5 of term 1\n"
                    "step S1\n"
                    "taken S1 4 of term 1\n"
-                   "S1 put x=3 refused the session has already made a write "
-                   "with a higher sequence number\n"
+                   "S1 put x=3 refused this write is out of date: its session "
+                   "has already used a higher sequence number\n"
                    "S1 put x=4 refused there is no such session\n"
                    "in flight 0\n");
 }

@@ -91,7 +91,7 @@ TEST(each_input_of_a_core_is_an_event)
     trace(&t, false, 0);
     tui_open_traces(&tui, directories, 1);
     tui_assert_shows(&tui, "\n event 0/6\n");
-    tui_assert_shows(&tui, " Trace replay (S1 wrote the first trace given)");
+    tui_assert_shows(&tui, " Trace replay (S1 is the first file you named)");
     for (size_t i = 0; i < T_COUNT(forward); i++) {
         forward[i] = tui_cells(&tui);
         tui_press(&tui, i + 1 < T_COUNT(forward) ? "n" : "");
@@ -110,7 +110,7 @@ TEST(each_input_of_a_core_is_an_event)
     tui_assert_shows(&tui,
                      " in flight 2 *S1>S2,S3 request-vote term=1 last=0:0\n");
     tui_assert_shows(&tui, " event 3      tick S1 candidate term=1\n");
-    tui_assert_shows(&tui, " why S1 Fig2:FLW.2 If an election timeout");
+    tui_assert_shows(&tui, " why S1 Fig2:FLW.2 A follower that neither hears");
     tui_press(&tui, "N");
     tui_assert_shows(&tui, " event 5/6\n");
     tui_assert_shows(&tui, " event 5      deliver S1 follower term=2\n");

@@ -223,7 +223,7 @@ REPLICA_TEST(without_the_others_nothing_is_done_and_it_says_why)
     assert_int_equal(number_of(replica_peek(servers[0])), 0);
     replica_read_end(servers[0]);
     for (int i = 0; replica_status(servers[0], &status),
-             strstr(status.waits_for, "blank: waiting for") == NULL;
+             strstr(status.waits_for, "blank: waiting because") == NULL;
          i++) {
         assert_true(i < TRIES);
         (void)poll(NULL, 0, 10);

@@ -203,9 +203,10 @@ TEST(nothing_is_done_after_leaving)
     assert_false(leave(&fixture));
     assert_int_equal(
         storage_force_new_cluster(fixture.storage, 99, &fixture.error), -1);
-    assert_non_null(strstr(fixture.error.text,
-                           "cannot use the old cluster's log and term, because "
-                           "this server has joined another cluster"));
+    assert_non_null(
+        strstr(fixture.error.text,
+               "this server has joined another cluster, so its storage must be "
+               "closed and reopened before further use"));
     storage_fixture_close(&fixture);
     t_u64_eq(fault_files_operations(fixture.disk), operations);
     bootstrap_fixture_assert_identity(&fixture, OTHER_CLUSTER, false);
