@@ -247,9 +247,9 @@ void checker_step(struct checker *checker, size_t server_index,
     if (current.commit_index > previous.commit_index) {
         checker_see_commit(checker, server_index, core, previous.commit_index);
     }
-    /* Record the server's new configuration only after checker_see_commit().
-     * That function must count majorities in the old configuration, under which
-     * the entries were committed. */
+    /* In one step, a leader can commit entries and then append a new
+     * configuration. The commit had to be checked against the old
+     * configuration, so record the new one only now. */
     if (out->config_changed) {
         server->config = *raft_config_of(core);
     }

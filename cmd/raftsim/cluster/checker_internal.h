@@ -132,9 +132,9 @@ __attribute__((format(printf, 3, 4))) void checker_fail(struct checker *checker,
 /* Returns a hash of the entry's type and payload. */
 uint64_t checker_hash(const struct raft_entry *entry);
 
-/* Returns the term of the entry at `index` in a server's log. If the log lacks
- * the entry, for example after compaction, returns the term that the checker
- * recorded when `index` was committed. Returns 0 if neither exists. */
+/* Returns the term of a server's log entry at `index`. If the server lacks that
+ * entry, returns the term of the committed entry at that index, or 0 if there
+ * is none. */
 raft_term checker_term_at(const struct checker *checker,
                           const struct raft *core, raft_index index);
 

@@ -176,8 +176,9 @@ raft_index checker_lost_index(const struct checker *checker)
     for (raft_index index = 1;
          config->member_count > 0 && index <= checker->acknowledged_index;
          index++) {
-        /* Once C_old,new is committed, require a majority of C_new only. The
-         * leader may already be using C_new, and no longer need C_old. */
+        /* Every entry acknowledged to a client must be on a majority of disks.
+         * Once C_old,new is committed, count only the disks of C_new, because
+         * the leader is then free to stop using C_old. */
         if (index > checker->committed_count ||
             !on_majority(checker, config, config->is_joint, index,
                          checker->committed[index - 1].term)) {

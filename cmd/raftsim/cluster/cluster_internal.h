@@ -17,13 +17,12 @@ void cluster_notify(const struct cluster_server *server,
  * server's Raft code to the simulation. */
 struct raft_node_parts cluster_node_parts(struct cluster_server *server);
 
-/* Finishes the work that a raft_node_*() call has started: disk writes, and
- * applying committed entries. Leaves any work that the simulation delays on
- * purpose.
+/* Call this after each raft_node_*() call, with that call's result as `error`.
+ * It applies committed entries and completes disk writes, except those that the
+ * simulation is delaying.
  *
- * Pass the result of the raft_node_*() call as `error`. It is returned
- * unchanged, unless the disk fails: then the server stops, and the result is
- * RAFT_EDISK. */
+ * If the disk fails, stops the server and returns RAFT_EDISK. Otherwise returns
+ * `error`. */
 enum raft_error cluster_finish_call(struct cluster_server *server,
                                     enum raft_error error);
 

@@ -407,9 +407,8 @@ const struct raft_entry *sim_disk_entry(const struct sim_disk *disk,
                : NULL;
 }
 
-/* Returns true if the disk holds the given entry. An index that the snapshot
- * covers always counts as held, even if a stale entry with another term is
- * still in the log. */
+/* Returns true if the entry is in the disk's log or snapshot. A snapshot does
+ * not record each entry's term, so it only has to cover `index`. */
 bool sim_disk_has(const struct sim_disk *disk, raft_index index, raft_term term)
 {
     const struct raft_entry *entry = sim_disk_entry(disk, index);

@@ -98,9 +98,9 @@ struct sim_torn_write {
     /* A crash can interrupt an append midway. This many entries of the
      * interrupted append survive. */
     size_t entries;
-    /* How many pending writes of currentTerm and votedFor survive the crash, in
-     * addition to those counted in `writes`. They go to a separate file, so
-     * they can survive even if an earlier log write is lost. */
+    /* A real server keeps currentTerm and votedFor in their own file, so writes
+     * to them can survive a crash that loses earlier log writes. This is how
+     * many such writes survive. */
     size_t hard_states;
     /* How many durable entries vanish from the end of the log when the server
      * crashes. This simulates a faulty disk. */

@@ -30,9 +30,9 @@ static int max_of(int a, int b)
 
 /* ---- Server actions ------------------------------------------------------ */
 
-/* Returns the column of the time axis in which to draw a server's current
- * action. Each new input, such as a timeout, is drawn one column further right.
- * Everything that the server does in response is drawn in the same column. */
+/* Returns the diagram column for the input that a server is handling, such as a
+ * timeout. Time runs from left to right, so each new input moves the server on
+ * to its next column. */
 static int column_of(struct plan *plan, size_t server_index)
 {
     if (!plan->open[server_index]) {

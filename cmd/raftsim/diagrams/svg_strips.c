@@ -15,19 +15,21 @@ enum {
      * servers. Each further server adds EXTRA_COLUMNS. */
     MAX_COLUMNS = 62,
     EXTRA_COLUMNS = 4,
-    /* A long diagram wraps into rows, like a paragraph into lines. Each
-     * possible row break has a cost, and the cheapest layout wins. For scale,
-     * leaving n columns of a row empty costs n * n. */
+    /* A long diagram wraps into rows. The constants below are penalties for
+     * wrapping at an awkward place, and the layout with the lowest total
+     * penalty is chosen. */
 
-    /* The cost of starting a diagram row where no section heading begins. */
+    /* When choosing where to wrap the diagram, prefer a section heading.
+     * Wrapping anywhere else is as bad as leaving 14 columns empty. */
     NO_MARK = 14 * 14,
     /* The extra cost of splitting one scenario event across two rows of the
      * diagram. */
     IN_EVENT = 12 * 12,
-    /* The cost of splitting a message's arrow across two rows of the
-     * diagram. */
+    /* Wrapping the diagram in the middle of a message's arrow is as bad as
+     * leaving 5 columns empty. */
     ARROW = 5 * 5,
-    /* The cost of splitting an idle heartbeat's arrow across two rows. */
+    /* Heartbeats and their replies matter little. Wrapping the diagram in the
+     * middle of their arrows is only as bad as leaving 2 columns empty. */
     HEARTBEAT_ARROW = 2 * 2,
     /* The cost of splitting a heading, a label or a drawing of the logs across
      * two diagram rows. It is huge, to rule out such layouts. */
@@ -80,9 +82,9 @@ static long *find_costs(const struct svg *svg, int count)
     return costs;
 }
 
-/* Chooses the best columns at which to wrap the diagram into rows. Returns an
- * array that maps a row's end to its start. For example, breaks[90] == 40 means
- * that a row ending at column 90 should start at column 40. */
+/* Chooses where to wrap the diagram into rows, avoiding wasted space and
+ * awkward breaks. Returns an array with one element per column. If a row ends
+ * at column n, element n says where that row should start. */
 static int *find_breaks(const struct svg *svg, int count)
 {
     const int servers = (int)svg->server_count;
@@ -97,6 +99,7 @@ static int *find_breaks(const struct svg *svg, int count)
 
         for (int first = max_of(0, end - max_columns); first < end; first++) {
             const int unused = max_columns - (end - first);
+            /* Leaving n columns of a row empty has a penalty of n * n. */
             const long cost = costs[first] + unused * unused;
 
             if (cost < best) {

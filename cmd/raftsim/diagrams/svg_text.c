@@ -99,10 +99,12 @@ static bool put_lines(const struct svg *svg, struct lines *lines,
 enum {
     /* A label shows at most this many client results. */
     MAX_RESULTS = 3,
-    /* A label shows the replies that clients received. A reply of up to this
-     * many bytes must stay on one line. */
+    /* The diagram shows each reply to a client above the event that caused it.
+     * For readability, the event is widened until replies of up to this many
+     * bytes fit on one line. */
     SHORT_RESULT = 32,
-    /* Each text in a label is cut off after this many bytes. */
+    /* The diagram shows at most this many bytes of a scenario command, or of a
+     * reply to a client. */
     MAX_BYTES = 400
 };
 

@@ -124,9 +124,9 @@ static void print_timeout(const struct trace *trace,
     if (event->sent_count > 0 || to->role != RAFT_FOLLOWER) {
         fprintf(trace->out, "timeout  S%zu", event->server_index + 1);
     } else {
-        /* The server's timer expired, but it started no election (perhaps it is
-         * not a voter). In a scenario file, `timeout` must start an election,
-         * so print `tick` instead. */
+        /* The server's timer expired without starting an election. The
+         * `timeout` command waits for an election, so it would fail here. Use
+         * `tick`, which just advances the clock. */
         fprintf(trace->out, "tick     S%zu %u at-once", event->server_index + 1,
                 explore_settings(trace->search->model, 1).election_ticks_max);
     }

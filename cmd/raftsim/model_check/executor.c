@@ -107,13 +107,14 @@ static void on_change_ended(void *self, uint64_t change_id,
     (void)outcome;
 }
 
-/* Checks that a read is not stale (section 8). In the model checker, read_id is
- * the log index of the last write committed before the read began. The server
- * must have applied at least that many entries. */
+/* Checks that a read is not stale (section 8). The server must have applied
+ * every write that was committed before the read began. */
 static void on_read_answered(void *self, const struct raft_read_answer *answer)
 {
     struct executor *executor = self;
 
+    /* The model checker uses read_id to pass a log index to this check: that of
+     * the last write committed before the read began. */
     if (answer->confirmed && executor->machine.count < answer->read_id) {
         executor_fail(executor,
                       "Sec8: linearizability (section 8 of the Raft paper) is "
@@ -225,17 +226,16 @@ static void publish(struct executor *executor)
     }
 }
 
-/* Finishes an event by applying the remaining committed entries. Also completes
- * pending disk writes, unless the model treats those as separate events.
- *
- * Keep these steps in the same order as in cluster_finish_call(). That function
- * runs when a counterexample is replayed, and a different order might not
- * reproduce the violation. */
+/* Does the work that an event has left for the server: applying committed
+ * entries and, in some models, completing disk writes. */
 static void finish_pending_work(struct executor *executor)
 {
     const struct decoded_server *server = &executor->server;
     const bool at_once = !executor->model->disk_events;
 
+    /* Keep these steps in the same order as in cluster_finish_call(), which
+     * replays the bugs that the model checker finds. Otherwise a replay might
+     * not reproduce its bug. */
     while (server->node != NULL && executor->violation[0] == '\0') {
         if (raft_node_has_more(server->node)) {
             (void)raft_node_apply_more(server->node);

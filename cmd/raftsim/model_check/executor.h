@@ -47,9 +47,8 @@ struct executor {
     /* The server's role after the last input that it processed. */
     enum raft_role role;
     struct explore_log machine; /* the state machine: all applied entries */
-    /* The state machine contents from the leader's snapshot, held here until
-     * the snapshot is installed. The model checker's state machine is just a
-     * list of applied entries. */
+    /* A snapshot received from the leader, decoded into the list of entries
+     * that it covers. It replaces `machine` when the snapshot is installed. */
     struct explore_log restored;
     size_t sent_count;
     /* The messages sent during the event, in sending order. */
@@ -61,7 +60,8 @@ struct executor {
     uint64_t step_count;
 };
 
-/* Sets executor->server to a newly created server that has just started. */
+/* Creates the simulated server `id` and starts it for the first time. Stores
+ * the server in executor->server. */
 void executor_first_start(struct executor *executor, raft_server_id id);
 
 /* Runs one event on executor->server, and records the messages sent and any

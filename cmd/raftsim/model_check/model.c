@@ -3,9 +3,8 @@
  * model.c - the list of models that the model checker searches. A model is a
  * small cluster with a limit on the number of events of each kind.
  *
- * Some models must allow two or more log entries. With only one, the search
- * would miss bugs in partly saved appends, in log truncation, and in the size
- * limit of AppendEntries. */
+ * When editing the list, keep some models with two or more log entries. Certain
+ * bugs, such as those in log truncation, need more than one entry. */
 #include "cmd/raftsim/model_check/model.h"
 
 #include <string.h>

@@ -56,9 +56,9 @@ void explore_print_bounds(const struct explore_model *model, FILE *out)
     fields_print_options(out, &others, ",");
 }
 
-/* A chunk size that makes the simulator send each snapshot in exactly two
- * chunks. It is used to replay bugs that the model checker found, where
- * snapshots are 61 to 120 bytes long. */
+/* If the model checker found a bug by sending snapshots in two chunks, the
+ * replay must do the same. A replay's snapshots are 61 to 120 bytes long, so
+ * this chunk size gives two chunks. */
 enum { PLAYER_CHUNK_BYTES = 60 };
 
 void explore_print_options(const struct explore_model *model, FILE *out)

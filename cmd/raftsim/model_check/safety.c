@@ -126,9 +126,8 @@ static struct raft_config in_force(const struct state_tables *tables,
                       : state_codec_decode_config(log->payloads[count - 1]);
 }
 
-/* Returns true if entry `i` of `log` is on a quorum of disks. The leader may
- * have just changed its configuration, so this considers both the old and the
- * new configuration. */
+/* Returns true if entry `i` of `log` is on enough disks for the leader to
+ * commit it. */
 bool safety_is_on_quorum(const struct state_tables *tables,
                          const struct explore_server_change *change,
                          const struct explore_log *log, size_t i)
@@ -144,9 +143,9 @@ bool safety_is_on_quorum(const struct state_tables *tables,
     const struct raft_config before = in_force(tables, &was_log);
     const struct raft_config now = in_force(tables, &is_log);
 
-    /* Suppose that the old configuration is in entry 5. A leader cannot start
-     * another change until entry 5 is committed, so entries 1 to 5 need the old
-     * quorum. For later entries, either quorum will do. */
+    /* In one step, a leader can commit entries and switch from configuration
+     * `before` to `now`. It must commit the entry holding `before` first, so a
+     * quorum of `now` counts only for later entries. */
     return agree(tables, change->servers, &before, log, i) ||
            (i >= latest(&was_log) &&
             agree(tables, change->servers, &now, log, i));
@@ -264,9 +263,8 @@ void safety_check_commit(const struct state_tables *tables,
 
 /* ---- Membership changes (section 6) -------------------------------------- */
 
-/* Only configuration entries that change the set of voters count as membership
- * changes. Adding or removing a non-voting member (a learner) does not
- * count. */
+/* Checks that a server's log has at most one uncommitted change to the set of
+ * voters. Entries that only add or remove non-voting members are ignored. */
 void safety_check_membership_change(const struct state_tables *tables,
                                     const struct explore_server_change *change,
                                     uint16_t committed,

@@ -124,9 +124,9 @@ static uint32_t clear(struct safety_histories *histories, uint32_t number,
             history.leaders[term] = 0;
         }
         if (term <= lowest) {
-            /* Forget the log that the leader of `term` had. Leader Completeness
-             * needs it only while an earlier term can still commit entries, and
-             * every server has left those terms. */
+            /* Forget the log of this term's leader. It was kept to check Leader
+             * Completeness if an older leader committed an entry late. No
+             * server is in an older term now, so that cannot happen. */
             history.leader_logs[term] = 0;
         }
     }
@@ -144,6 +144,8 @@ static uint32_t clear(struct safety_histories *histories, uint32_t number,
 static uint32_t cleared(struct safety_histories *histories, uint32_t number,
                         uint8_t lowest)
 {
+    /* The cache has one element for each pair of arguments to clear(). It holds
+     * the result plus 1, or 0 if that is not computed yet. */
     const size_t cache_index = number * (size_t)TERM_COUNT + lowest;
 
     raft_assert(lowest < TERM_COUNT);

@@ -14,19 +14,20 @@
 /* The elections and commits that led to a cluster state. This struct must have
  * no padding, because it is compared as raw bytes. */
 struct safety_history {
-    /* The id of each term's leader, used to detect a second leader. 0 means
-     * that the term had no leader, or is too old to matter. */
+    /* The id of each term's leader, or 0 for none. The id is erased once all
+     * servers are in later terms, because the term can then never get a second
+     * leader. */
     uint8_t leaders[EXPLORE_MAX_TERMS + 1];
-    /* The term in which each log entry was committed, for checking Leader
-     * Completeness. The value is reset to 0 once all servers have reached later
-     * terms. */
+    /* The term in which each log entry was committed. Leaders of later terms
+     * must have the entry. Once all servers are in later terms, that means
+     * every future leader, so 0 is stored instead. */
     uint8_t commit_terms[EXPLORE_MAX_LOG];
     /* The log that each term's leader had when elected. Logs are kept in the
      * table state_tables.logs, so this holds the log's index in that table plus
      * 1, or 0 for none. */
     uint16_t leader_logs[EXPLORE_MAX_TERMS + 1];
-    /* The list of entries committed so far, given as an index into the table of
-     * lists in state_tables.logs. */
+    /* Identifies the entries committed so far. Pass this number to
+     * state_tables_log() to get the entries. */
     uint16_t committed;
 };
 
@@ -34,9 +35,8 @@ struct safety_histories {
     struct intern bytes;
     uint64_t (*hashes)[EXPLORE_PERMUTATIONS];
     size_t hash_capacity;
-    /* Caches the result of erasing old terms from a history. For each history
-     * and cutoff term, it holds the resulting history's id plus 1, or 0 if not
-     * computed yet. */
+    /* A cache that speeds up forgetting the leaders and commits of old terms.
+     * See cleared() in safety_history.c. */
     uint32_t *cleared;
     size_t cleared_capacity;
 };
@@ -49,13 +49,14 @@ struct explore_server_change {
     const uint32_t *servers;
     /* Which server changed state, as a position in `servers`. */
     size_t server_index;
-    /* The changed server's old state, as an index into state_tables.servers. */
+    /* The state that the server was in before this step of the model checker,
+     * as an index into the table of all server states. */
     uint32_t was;
 };
 
-/* Adds the history with which the search starts to `histories`, and returns its
- * id. A history lists past elections and commits. `initial_history` is NULL (an
- * empty history) except in tests. */
+/* Creates the record of past leaders and commits for the search's first state,
+ * and returns the record's id. The record starts empty, unless a test supplies
+ * `initial_history`. */
 uint32_t safety_history_initial(struct safety_histories *histories,
                                 struct state_tables *tables,
                                 const struct safety_history *initial_history);

@@ -54,12 +54,7 @@ static uint64_t renamed_key(const struct explore_search *search,
 }
 
 /* Returns a hash by which the search recognizes states that it has already
- * visited. The hash is never 0.
- *
- * Two states that differ only by swapping server ids should get the same hash.
- * So the state is hashed once for each permutation of the ids, and the hashes
- * are added up. Keeping only the smallest hash would also work, but would cause
- * more collisions. */
+ * visited. The hash is never 0. */
 static uint64_t key_of(const struct explore_search *search,
                        const struct explore_state *state)
 {
@@ -74,6 +69,8 @@ static uint64_t key_of(const struct explore_search *search,
              (uint64_t)state->snapshots << 48));
     uint64_t key = 0;
 
+    /* States that differ only by swapped server ids should get the same hash.
+     * So add up the hashes for all permutations of the ids. */
     for (size_t i = 0; i < renamings; i++) {
         key += explore_mix(used + renamed_key(search, state, i));
     }

@@ -25,9 +25,8 @@ struct explore_state {
     /* The messages in flight, as sorted indexes into the table of distinct
      * messages. Unused elements hold EXPLORE_NO_MESSAGE. */
     uint16_t messages[EXPLORE_MAX_IN_FLIGHT];
-    /* Counters of the events so far, by kind. The search stops generating a
-     * kind of event when its counter reaches the limit. `entries` counts the
-     * log entries that clients have submitted. */
+    /* The number of client writes so far. This counter and those below let the
+     * search enforce the model's limit on each kind of event (model.h). */
     uint8_t entries;
     uint8_t crashes;
     uint8_t duplicates;
@@ -61,8 +60,8 @@ struct explore_event {
     /* The messages that the server sends, as indexes into
      * state_tables.messages. */
     const uint16_t *sent;
-    /* Bit i is set if message sent[i] entered the network. The network holds a
-     * limited number of messages, and loses those that do not fit. */
+    /* A bit mask of the server's outgoing messages that fit into the simulated
+     * network. If bit i is clear, the network was full and lost message i. */
     uint32_t kept;
 };
 

@@ -320,8 +320,8 @@ static struct raft_node *node_around(struct raft *core)
     struct raft_node *node = sim_calloc(1, sizeof(*node));
 
     node->core = core;
-    /* Make the range of entries to apply empty: from 1 (apply_next) to 0
-     * (apply_last). */
+    /* The node has no entries waiting to be applied. Entries are waiting
+     * whenever apply_next <= apply_last, so the two must not both be 0. */
     node->apply_next = 1;
     return node;
 }

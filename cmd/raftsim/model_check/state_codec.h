@@ -20,8 +20,8 @@ enum {
     /* The model checker encodes a log entry's contents as one byte. Values of
      * 16 and above stand for configuration entries. */
     STATE_CODEC_FIRST_CONFIG = 16,
-    /* Half the size of a snapshot. The model checker can send a snapshot as two
-     * chunks of this size, to test transfers that take several messages. */
+    /* In the model checker, all snapshots have the same size. They are sent
+     * either whole, or as two chunks of this many bytes. */
     STATE_CODEC_CHUNK_BYTES = EXPLORE_MAX_LOG + 1,
     STATE_CODEC_SNAPSHOT_BYTES = 2 * STATE_CODEC_CHUNK_BYTES
 };

@@ -13,9 +13,8 @@
 
 /* ---- Snapshot contents --------------------------------------------------- */
 
-/* In the model checker, a snapshot is just the list of applied entries. Their
- * terms go in its first half and their contents in its second half, so that it
- * can be sent as two chunks. */
+/* In the model checker, a snapshot is just the list of applied entries. Its
+ * first half holds their terms, and its second half holds their contents. */
 uint8_t *state_codec_take_snapshot(const struct explore_log *state,
                                    struct raft_snapshot *meta)
 {
@@ -31,8 +30,8 @@ uint8_t *state_codec_take_snapshot(const struct explore_log *state,
     }
     memcpy(second + 1, state->payloads, EXPLORE_MAX_LOG);
     meta->byte_count = STATE_CODEC_SNAPSHOT_BYTES;
-    /* The checksum catches a follower that joins chunks of two different
-     * snapshots. */
+    /* If a buggy follower mixes up chunks of two different snapshots, this
+     * checksum will not match. */
     meta->checksum =
         (uint32_t)explore_hash(bytes, STATE_CODEC_SNAPSHOT_BYTES, 0);
     return bytes;

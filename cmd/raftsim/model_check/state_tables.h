@@ -13,8 +13,9 @@
 #include "cmd/raftsim/model_check/executor.h"
 #include "cmd/raftsim/model_check/intern.h"
 
-/* The number of permutations of three server ids. Permutation 0 is the
- * identity. */
+/* The model checker's three servers can be assigned their ids in six ways. To
+ * save work, the search treats states that differ only in this assignment as
+ * one state. */
 enum { EXPLORE_PERMUTATIONS = 6 };
 
 /* All ways to rename the three servers. Permutation p renames server `id` to
@@ -44,8 +45,9 @@ struct explore_server {
      * count; otherwise 0. A crash can tear that write, so that only some of the
      * entries reach the disk. */
     uint8_t torn_entries;
-    /* The number of pending disk writes of currentTerm and votedFor. If the
-     * server crashes, any number of these writes may survive. */
+    /* How many writes of currentTerm and votedFor a crash could interrupt now.
+     * The first n of them survive the crash, and the search tries every n from
+     * 0 to this count. */
     uint8_t torn_states;
     /* True if entries were applied since the last snapshot. */
     bool can_snapshot;
@@ -103,9 +105,8 @@ struct state_tables {
     struct intern transition_keys;
     struct explore_transition *transitions;
     size_t transition_capacity;
-    /* The messages that servers send in response to events, as indexes into
-     * `messages`. Each cached event result (struct explore_transition) owns one
-     * slice of this array. */
+    /* Storage for the lists of messages that servers have sent, placed end to
+     * end. Each element is an index into `messages`. */
     uint16_t *sent;
     size_t sent_count;
     size_t sent_capacity;

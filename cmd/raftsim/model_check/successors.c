@@ -178,15 +178,15 @@ static bool heartbeat(const struct visit *visit, size_t server_index)
                      &next);
 }
 
-/* Generates a successor state for every way in which the server can crash.
- *
- * Only the oldest pending disk write can end up half done. That misses nothing,
- * because each later write becomes the oldest as the search continues. */
+/* Generates a successor state for every way in which the server can crash. */
 static bool crash(const struct visit *visit, size_t server_index)
 {
     const struct explore_server server =
         visit->search->tables.servers[visit->from->servers[server_index]];
 
+    /* A crash can interrupt a disk write midway. Try that only for the oldest
+     * pending write. Newer writes get their turn in other states, where the
+     * earlier writes have completed. */
     for (uint32_t entries = 0; entries == 0 || entries < server.torn_entries;
          entries++) {
         for (uint32_t states = 0; states <= server.torn_states; states++) {

@@ -49,8 +49,8 @@ static struct sim_put next_command(struct chaos *chaos,
         return (struct sim_put){.session = session};
     }
     if (client->state == CLIENT_RETRYING && session != 0) {
-        /* A client with a session resends the same value. The servers must
-         * apply it at most once (section 8). */
+        /* The client is retrying a write, and sends it unchanged. Its session
+         * lets the servers detect a duplicate (section 8). */
         chaos_count(chaos, CHAOS_REPEATED);
     } else if (client->state == CLIENT_RETRYING &&
                client->attempt < MAX_ATTEMPTS) {
@@ -75,9 +75,9 @@ static struct sim_put next_command(struct chaos *chaos,
 /* Makes the client retry after an attempt to write has definitely failed. */
 static void try_again(struct chaos *chaos, struct chaos_client *client)
 {
-    /* Tell the linearizability checker that this value was never stored. That
-     * is not certain for a client with a session: its retries all carry the
-     * same value, and an earlier try may have succeeded. */
+    /* Without a session, each attempt writes a different value, so record that
+     * this value was never stored. With a session, an earlier attempt may have
+     * stored the same value. */
     if (session_of(chaos, client) == 0) {
         history_write_rejected(chaos->history, client->operation);
     }
@@ -211,9 +211,8 @@ static void answer(struct chaos *chaos, struct chaos_client *client,
     }
 }
 
-/* Answers the client now if its newly submitted write has already been applied.
- * The client did not know the write's log index yet, so it missed the
- * notification. */
+/* Gives a client its result if the server applied its write during the very
+ * call that submitted it. That can happen in a one-server cluster. */
 static void check_already_applied(struct chaos *chaos,
                                   struct chaos_client *client)
 {

@@ -99,9 +99,9 @@ void chaos_repair(struct chaos *chaos, size_t server_index)
     struct chaos_server *server = &chaos->servers[server_index];
 
     if (chaos->driver.cluster->servers[server_index].disk.fails) {
-        /* The simulated disk is set to fail its next write, which would stop
-         * the repaired server later. A simulated crash clears that setting. The
-         * server is restarted below. */
+        /* The test injected a disk error that has not struck yet, and would
+         * stop the server at its next write. Crash the server to cancel the
+         * error; it is restarted below. */
         driver_crash(&chaos->driver, server_index, NULL);
     }
     driver_disk_immediate(&chaos->driver, server_index);

@@ -76,7 +76,7 @@ static bool take_snapshot(struct chaos *chaos, size_t server_index)
     return true;
 }
 
-/* ---- Functions that test a snapshot overtaking AppendEntries ------------- */
+/* ---- Redundant snapshots ------------------------------------------------- */
 
 /* Starts a sequence of faults that makes a follower install a snapshot of
  * entries that it already has (Figure 13, rule 6):
@@ -145,7 +145,7 @@ static bool step_snapshot_race(struct chaos *chaos)
     return true;
 }
 
-/* ---- Functions that test snapshots replacing stale configurations -------- */
+/* ---- Interrupted membership changes -------------------------------------- */
 
 /* Tests that installing a snapshot discards a stale configuration (Figure 13,
  * rules 7 and 8). The leader appends a configuration entry, and is partitioned
@@ -276,8 +276,9 @@ static void mute_leader(struct chaos *chaos)
     }
 }
 
-/* If some server has become leader in a term after old_term, sends that server
- * a write. Returns true if the write was accepted. */
+/* Sends a client write to the new leader, meaning any leader whose term is
+ * greater than old_term. Returns false if there is no new leader yet, or if it
+ * rejects the write. */
 static bool write_at_next_leader(struct chaos *chaos, raft_term old_term)
 {
     struct chaos_fault_script *fault_script = &chaos->fault_script;

@@ -54,9 +54,8 @@ struct chaos_read {
     uint64_t read_id;
     enum raft_read_level level;
     unsigned key;
-    /* When this read was issued, the index of the newest entry whose effect any
-     * client had seen. The read is stale if the server answers before applying
-     * that entry. */
+    /* The highest log index that any client had seen when this read began. The
+     * server must apply that entry before answering, or the read is stale. */
     raft_index issued;
     /* The number by which the linearizability checker knows this read. */
     size_t operation;
@@ -125,16 +124,16 @@ struct chaos_fault_script {
     /* The index of a second server that the test targets, such as the follower
      * that receives a snapshot or takes over as leader. */
     size_t other;
-    /* Used by the fault scripts that isolate the leader. They wait until a new
-     * leader has applied the entry at this log index. */
+    /* Some tests isolate the leader, and let the other servers move on without
+     * it. The isolation ends after a new leader has applied its log up to this
+     * index. */
     raft_index index;
     bool leader_is_muted; /* True once the leader's outgoing links are cut. */
     /* True once the leader has been made to take a snapshot, which it will send
      * to the lagging follower. */
     bool has_snapshot;
-    /* True once the lagging follower has received the snapshot. The
-     * AppendEntries that were held back to make it lag may then be
-     * delivered. */
+    /* One test delays AppendEntries to a follower until the follower has
+     * received a snapshot. True once that delay has ended. */
     bool is_released;
     /* The deadline of this sequence of faults, as a value of chaos->clock. An
      * unfinished sequence is abandoned then. */

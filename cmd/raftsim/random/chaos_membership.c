@@ -143,9 +143,9 @@ static bool has_majority(const struct raft_config *config,
     return voters == 0 || present > voters / 2;
 }
 
-/* Returns true if promoting a learner (a non-voting member) might leave the
- * group `servers` without a majority. To be safe, this is assumed whenever
- * `config` has a learner, unless the group includes every member. */
+/* Returns true if `config` has a non-voting member (a learner), and some member
+ * is outside the set `servers`. The set may then lose its majority, because a
+ * promoted learner can raise the number of votes needed. */
 static bool has_learners_to_come(const struct raft_config *config,
                                  driver_server_set servers)
 {
@@ -197,8 +197,8 @@ bool chaos_is_member_of(const struct chaos *chaos, size_t leader,
 }
 
 /* Returns true if a removed server could keep deposing leaders by requesting
- * votes (section 6). That can happen if the run changes membership and has the
- * defenses turned off. raft/settings.h describes those options. */
+ * votes (section 6). PreVote prevents that, and so do the options `stickiness`
+ * and check_quorum together. */
 bool chaos_may_be_disrupted(const struct chaos *chaos)
 {
     const struct raft_options *options = &chaos->settings.options;

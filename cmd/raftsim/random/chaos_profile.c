@@ -45,10 +45,10 @@ static struct raft_options draw_options(struct sim_random *random)
         options.lease = options.stickiness && coin(random);
         draw_limits(random, &options);
         if (!options.no_op) {
-            /* Remove the limit on uncommitted bytes, which could deadlock this
-             * run. Without a no-op entry, a new leader needs a client write to
-             * commit older entries. If those entries fill the limit, every
-             * write is rejected. */
+            /* In this run, new leaders append no no-op entry, so they need a
+             * client write to commit older entries. Remove the limit on
+             * uncommitted bytes, or those older entries could block that write
+             * forever. */
             options.max_uncommitted_bytes = 0;
         }
         return options;

@@ -148,12 +148,9 @@ static bool all_agree(const struct chaos *chaos, driver_server_set members,
     return true;
 }
 
-/* Returns true if `members` elect a leader and reach identical states in time.
- * `timeouts` is the time limit, counted in election timeouts.
- *
- * A leader can commit old entries only by committing one from its own term. The
- * no-op entry may be turned off, so this function sends each new leader a
- * client write. */
+/* Runs the cluster until `members` have one leader and identical state
+ * machines. Returns false if that takes more than `timeouts` election
+ * timeouts. */
 static bool recovers_within(struct chaos *chaos, driver_server_set members,
                             uint64_t timeouts)
 {
@@ -165,6 +162,9 @@ static bool recovers_within(struct chaos *chaos, driver_server_set members,
         raft_term term = 0;
         int leader = only_leader(chaos, members, &term);
 
+        /* Send each new leader a client write. It needs an entry from its own
+         * term to commit older entries, and this run may have no-op entries
+         * turned off. */
         if (leader >= 0 && term != written_term &&
             chaos_write_at(chaos, (size_t)leader, &last_index)) {
             written_term = term;
@@ -385,14 +385,13 @@ static void try_slow_disks(struct chaos *chaos, driver_server_set all)
     const int leader = chaos_leader(chaos, all);
     const driver_server_set others = leader < 0 ? 0 : all & ~(1u << leader);
 
-    /* If profile.leases is set, some servers have very short election timeouts.
-     * The slow disks that this test sets up would make those servers time out
-     * again and again. */
+    /* Skip runs that test leader leases. They deliberately give some servers
+     * very short election timeouts, which would keep expiring while a slow disk
+     * writes. */
     if (!chaos->settings.options.pre_vote || chaos->profile.leases ||
         !chaos_is_quorum(chaos, others)) {
-        /* Skip the test, because even correct Raft might fail to elect a leader
-         * here. For example, the servers that survive the crash may not be a
-         * majority. */
+        /* Do not crash the leader in this run, because even correct Raft might
+         * be unable to elect a new one. */
         return;
     }
     driver_mark(&chaos->driver, "the leader crashes while disks are slow");

@@ -29,8 +29,9 @@ typedef unsigned driver_server_set;
 /* Creates the cluster and starts every server. The caller must destroy
  * driver->cluster.
  *
- * If bootstrap_on_first_only is true, the initial configuration is written only
- * to S1's disk, as in a real cluster. The other servers learn it from S1. */
+ * If bootstrap_on_first_only is true, only S1 starts with the initial
+ * configuration in its log. The other servers receive that entry through normal
+ * log replication. */
 void driver_start(struct driver *driver,
                   const struct cluster_settings *settings,
                   bool bootstrap_on_first_only,

@@ -206,13 +206,13 @@ static struct zone zone_of(const struct history_operation *write,
 
 /* ---- Conflicting zones --------------------------------------------------- */
 
-/* Returns true if the key must have held the zone's value throughout the zone.
- * Suppose that a write of x=1 ends at time 3, and a read that starts at time 8
- * returns 1. Then x was 1 from time 3 to 8, which is called a forward zone.
- *
- * In any other zone, the key needs to hold the value for only an instant. */
+/* Returns true if a key must have kept one value over a whole time interval
+ * (`zone`). Suppose that a write of x=1 ends at time 3, and a read starting at
+ * time 8 returns 1. Then x was 1 from time 3 to 8. */
 static bool is_forward(const struct zone *zone)
 {
+    /* If the write and all its reads overlap in time, they can take effect at
+     * the same instant. The key then need not keep the value any longer. */
     return zone->first_end < zone->last_begin;
 }
 
@@ -245,16 +245,17 @@ static const struct zone *find_conflict(struct zone *zones, size_t count,
         const uint64_t reached =
             is_forward(zone) ? left_of(zone) : right_of(zone);
 
-        /* The key held last->value until time right_of(last). If it must have
-         * held zone->value before that time, it held two values at once. */
+        /* The key had to keep one value throughout the time interval `last`. If
+         * it needed another value before that interval ended, it would have
+         * held two values at once. */
         if (last != NULL && reached < right_of(last)) {
             *other = last;
             return zone;
         }
         if (is_forward(zone)) {
-            /* Compare the remaining zones with this one. They all start later,
-             * so they cannot overlap an earlier forward zone, which ended
-             * before this one began. */
+            /* The key had to keep one value throughout this time interval. The
+             * intervals are sorted by start time, so the remaining ones need
+             * only be compared with this one. */
             last = zone;
         }
     }
@@ -282,10 +283,12 @@ static size_t same_value_count(const struct history_operation *operations,
     return same;
 }
 
-/* Works out the time interval (zone) in which a key held one value, and adds it
- * to `check`. `operations` holds that value's write, if any, and then its
- * reads. Returns false if a read is impossible, for example because the value
- * was never written. */
+/* Works out when a key must have held one value, and appends that time interval
+ * to check->zones. `operations` holds the value's write, if any, followed by
+ * the reads that returned the value.
+ *
+ * Returns false if a read is impossible, for example because nobody wrote the
+ * value. */
 static bool add_zone(struct check *check,
                      const struct history_operation *operations, size_t count)
 {
@@ -312,9 +315,9 @@ static bool add_zone(struct check *check,
         }
     }
     if (write->outcome != HISTORY_REFUSED) {
-        /* Include even a write that got no reply, because it may have taken
-         * effect. Its end time is infinite, so it cannot fail the check unless
-         * a read returned its value. */
+        /* Record when the key must have held the written value. A write with no
+         * reply needs no special case. If nobody read its value, it can count
+         * as happening after all other operations. */
         check->zones[check->zone_count++] = zone_of(write, reads, read_count);
     }
     return true;

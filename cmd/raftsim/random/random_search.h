@@ -29,9 +29,9 @@ enum {
     /* A test needs at least this many runs before it is expected to exercise
      * every fault and Raft rule. */
     RANDOM_COVERAGE_MIN_RUNS = 1000,
-    /* Each run needs at least this many inputs (messages, ticks and requests
-     * combined) before the test is expected to exercise every fault and Raft
-     * rule. */
+    /* Short runs cannot be expected to exercise every fault and Raft rule. So
+     * coverage is checked only if each run has at least this many inputs, such
+     * as messages and ticks. */
     RANDOM_COVERAGE_MIN_INPUTS = 2000
 };
 

@@ -17,9 +17,9 @@
  * stores it in `property`. An example is "Fig3:ES" for Election Safety. */
 static void name_property(const char *failure, char *property)
 {
-    /* An assertion failure looks like "core: REASON (raft/FILE:LINE)", so keep
-     * everything before the parenthesis. For other failures, keep the text
-     * before ": ". */
+    /* Most messages look like "NAME: details". Failed assertions look like
+     * "core: REASON (raft/FILE:LINE)". Their name includes the reason, so that
+     * different assertions count as different failures. */
     const bool is_core = strncmp(failure, "core: ", 6) == 0;
     const char *end = strstr(failure, is_core ? " (raft/" : ": ");
     const size_t length =
@@ -255,9 +255,9 @@ void shrink_write(const struct shrink *shrink, FILE *out)
     struct scenario_error error;
 
     for (size_t i = 0; i < shrink->best_count; i++) {
-        /* With a user's own state machine, the writes are generated at run time
-         * and do not appear in the scenario. Replay this event, so that the
-         * plugin prints to `out` any write that it generates. */
+        /* When raftsim tests a user's own state machine, the output should show
+         * the user which writes led to the failure. Those writes are generated
+         * as each event runs, so run the event to print them. */
         if (cluster_plugin != NULL) {
             cluster_plugin->scenario_out = out;
             (void)player_step(player, &error);

@@ -97,8 +97,9 @@ void shrink_prepare(struct shrink *shrink)
         }
     }
     if (!shrink_try(shrink)) {
-        /* With all those `tick` commands changed to `timeout`, the scenario no
-         * longer fails. Try changing them one at a time. */
+        /* The bug disappeared when every `tick` that starts an election was
+         * replaced by `timeout`. Replace them one at a time instead, keeping
+         * each change that preserves the bug. */
         for (size_t i = count; i-- > 0 && shrink->best_count == count;) {
             if (started_election[i] && shrink->events_left > 0) {
                 convert_to_timeout(edit_candidate(shrink, i));

@@ -77,9 +77,9 @@ static void capture_log(struct recording *recording, struct server_state *to,
             : unchanged_prefix_length(to, before, log_only_appended, server);
 
     if (before != NULL && same == before->entry_count) {
-        /* The log has at most grown since the previous copy (`before`), so both
-         * copies can use one array. The previous copy never reads past its own
-         * length, so it does not see appended entries. */
+        /* No entry has been removed or replaced since the previous copy of the
+         * log, so share that copy's array. Appending to the array is safe,
+         * because each copy has its own length. */
         to->entries = before->entries;
         to->entry_capacity = before->entry_capacity;
     } else if (before != NULL && same == to->entry_count) {
@@ -208,9 +208,8 @@ static bool is_held(const struct cluster_state *now,
            (now->links[i].from != m->from || now->links[i].to != m->to)) {
         i++;
     }
-    /* The message is held back if its link is in the list of blocked links. A
-     * blocked link either holds or drops messages, and this message was not
-     * dropped. */
+    /* The message is being held back if its link is blocked. The list also has
+     * links that are cut, but those never have messages in flight. */
     return i < now->link_count;
 }
 

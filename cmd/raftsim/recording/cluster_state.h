@@ -37,9 +37,8 @@ struct cluster_state_link {
 struct cluster_state {
     size_t event_count; /* the number of scenario events played so far */
     uint64_t time;      /* simulated time, in ticks */
-    /* The position in recording->sim_events, counted from 1, of the latest
-     * client write's result. Until there is a result, it is the position of the
-     * write's proposal. 0 if there has been no write. */
+    /* The latest client write's most recent event (its proposal or its result)
+     * is recording->sim_events[client - 1]. 0 if there has been no write. */
     size_t client;
     size_t server_count;
     struct server_state *servers;
@@ -69,13 +68,11 @@ struct cluster_state cluster_state_capture(struct recording *recording,
 void cluster_state_find_messages(struct recording *recording,
                                  struct cluster_state *now, uint64_t since);
 
-/* Returns a copy of one server's current state. Unchanged log entries are
- * shared with `before`, the previous copy, which may be NULL. Set
- * `log_only_appended` if the log has only grown, to skip the search for changed
- * entries.
+/* Returns a copy of one server's current state. To save memory, it shares log
+ * entries with `before`, the previous copy, which may be NULL.
  *
- * If `started` is false, a server that is not running is shown as "not started"
- * instead of "down". */
+ * Set `log_only_appended` if no entry has been removed or replaced since that
+ * copy. Set `started` once the scenario has started the cluster. */
 struct server_state cluster_state_capture_server(
     struct recording *recording, const struct server_state *before,
     bool log_only_appended, const struct cluster_server *server, bool started);

@@ -78,8 +78,9 @@ static void add_texts(struct recording *recording, struct question *question,
         {"read", "1", "pending", "refused"},
         {"key", "none", "1", "2"},
         {"log", "none", "1", "1,1"},
-        /* The empty name matches all remaining questions. They ask for a
-         * server, as in "Whom did S2 vote for?". */
+        /* The default choices, for a question whose answer is a server, such as
+         * "Whom did S2 vote for?". The lookup below matches by prefix, so ""
+         * matches any question. */
         {"", "none", "S1", "S2"}};
     size_t row = 0;
 
@@ -145,9 +146,9 @@ static void complete_question(struct recording *recording,
         strcpy(right, "none");
     }
     if (question->answer_count > 2) {
-        /* Some choices were collected when the question was asked. Keep only
-         * two, because the limit is four and the correct answer and a similar
-         * wrong one are still to come. */
+        /* A quiz question has at most four choices, and some were already added
+         * when it was asked. Keep two, to leave room for the correct answer and
+         * one more wrong one. */
         question->answer_count = 2;
     }
     const char *const field = strchr(what, '.') + 1;

@@ -43,8 +43,8 @@ struct question {
     const char *prompt_text;
     /* The correct answer as a sentence, such as "S2 has voted for S5." */
     const char *solution_text;
-    /* The choices, such as "none" or "S2", in sorted order. They use the syntax
-     * of an `expect` line. There are at least two. */
+    /* The possible answers to this multiple-choice question, such as "none" or
+     * "S2". They are sorted, and there are at least two. */
     const char *answers[QUIZ_MAX_ANSWERS];
     /* The same choices as in `answers`, in plain English for display. For
      * example, the vote "none" is shown as "nobody". */

@@ -93,12 +93,9 @@ static bool is_field(const char *what, const char *field)
            strncmp(dot, field, strlen(field)) == 0;
 }
 
-/* Returns `text` with its placeholders filled in. `what` names the subject of a
- * quiz question, such as "S1.match[S2]".
- *
- *   '@' becomes the server before the dot, here "S1".
- *   '#' becomes the text in brackets, here "S2".
- *   '*' becomes `answer`. */
+/* Fills in the sentence template `text`. Suppose that `what` is "S1.match[S2]"
+ * and `answer` is "4". Then the template "@ has * for #" becomes "S1 has 4 for
+ * S2". */
 static const char *fill_template(struct recording *recording, const char *text,
                                  const char *what, const char *answer)
 {

@@ -172,8 +172,9 @@ static bool is_spontaneous(const struct sim_event *step)
         const enum raft_rule rule = step->rules[i].rule;
 
         if (rule == ALL_2) {
-            /* The input was a message, not a timeout or a client request: only
-             * a message makes a server compare terms (rule ALL_2). */
+            /* Rule ALL_2 compares an incoming message's term with the server's
+             * own. So the server was reacting to a message, and not acting
+             * spontaneously. */
             return false;
         }
         if (step->rules[i].taken &&
@@ -463,8 +464,8 @@ void recording_advance(struct recording *recording, uint64_t ticks)
              * any commentary or headings after it. */
             line--;
         }
-        /* The old pointer to this scenario command may be stale. To add more
-         * ticks, the caller edits the scenario's text and parses it again. */
+        /* The caller may have rewritten this `run` command with a higher tick
+         * count. Make the recording refer to the new version of the command. */
         last->event = line;
         recording->result =
             player_extend_run(recording->player, ticks, &recording->error);

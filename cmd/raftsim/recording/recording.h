@@ -99,9 +99,8 @@ struct recording {
     size_t sim_event_capacity;
     size_t message_capacity;
     size_t leader_change_capacity;
-    /* The position in sim_events, counted from 1, of the latest client write's
-     * result. Until there is a result, it is the position of the write's
-     * proposal. 0 if there has been no write. */
+    /* The latest client write's most recent event (its proposal or its result)
+     * is sim_events[client - 1]. 0 if there has been no write. */
     size_t client;
     /* The most recent scenario line that sent client writes. */
     struct scenario_event put;
@@ -111,8 +110,8 @@ struct recording {
     /* The scenario line that holds the answer to the current quiz question,
      * such as `expect S1.commit=2`. */
     const struct scenario_event *awaited_expect;
-    /* True if the last quiz question has no correct answer yet, because no
-     * `expect` line follows it so far. */
+    /* A quiz question takes its answer from the scenario's next `expect` line
+     * (see quiz.h). True if the last question has no such line yet. */
     bool has_open_question;
     const struct raft_message *last_received[CLUSTER_MAX_SERVERS];
     struct {

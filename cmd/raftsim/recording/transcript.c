@@ -122,10 +122,9 @@ static size_t print_wrapped(FILE *out, size_t column, const char *text)
     return column;
 }
 
-/* rules[i] in the summary holds a Raft rule and whether its condition was true.
- * Returns all servers for which the summary has that same pair. If a lower
- * index already has the pair, returns the empty set, to avoid printing it
- * twice. */
+/* Returns the servers that evaluated the Raft rule event_summary->rules[i] with
+ * the same outcome. Returns the empty set if that rule and outcome appear
+ * earlier in the array, so that they are printed only once. */
 static server_set servers_of(const struct event_summary *event_summary,
                              size_t i)
 {
