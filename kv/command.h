@@ -68,8 +68,9 @@ enum kv_operation_type {
     /* Succeeds if the key exists and was last changed at the log index that the
      * operation specifies. */
     KV_CHECK_INDEX = 14,
-    /* Succeeds if the key exists and is locked by the operation's session. With
-     * a session id of 0, succeeds if the key exists and has no lock. */
+    /* Checks that the key exists, and that the client with the given session id
+     * has locked it (see KV_LOCK). An id of 0 checks that the key exists and is
+     * unlocked. */
     KV_CHECK_SESSION = 15,
     KV_CHECK_MISSING = 16
 };

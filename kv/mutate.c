@@ -116,9 +116,10 @@ void kv_mutate_remove_keys(struct kv *kv, const struct kv_range *range)
     if (!range->is_prefix) {
         kv_mutate_unlock(kv, pair->session, range);
     } else if (held_count > 0) {
-        /* Clients had locked some of the deleted keys, but we do not know which
-         * clients. Have kv_apply_step() visit every client session, and release
-         * its locks on those keys. */
+        /* Some keys with this prefix were locked. We deleted them in bulk,
+         * without reading who held each lock. So have kv_apply_step() go
+         * through all client sessions, and release their locks under the
+         * prefix. */
         kv_internal_range(KV_INTERNAL_SESSION, 0, &sessions);
         kv->rest.is_left = true;
         kv->rest.pairs = kv_span_of(kv->rest.before.root, &sessions.range);

@@ -29,18 +29,18 @@ struct kv_session {
     /* A free-form description of the session, for clients to read. */
     const uint8_t *about;
     size_t about_bytes;
-    /* NULL for a client's session. The leader also creates dummy sessions,
-     * which keep clients from locking certain keys for a while. For a dummy,
-     * this lists those keys (see KV_DELAY_TEXT). */
+    /* NULL for a client's session. Otherwise this struct stands for a temporary
+     * ban on locking certain keys, and this field lists them. KV_DELAY_TEXT
+     * below explains these bans. */
     const char *delayed;
 };
 
-/* A session whose `about` field starts with this string is a dummy, used by the
- * leader as a timer. See "The lock-delay after a session ends" in
- * docs/storage.md.
+/* When a client's session ends, nobody may lock its keys for a while. The
+ * leader stores this ban as an extra session, so that the ban expires like any
+ * session. See "The lock-delay after a session ends" in docs/storage.md.
  *
- * The string looks like JSON without its closing brace. Do not change it,
- * because existing data files contain these exact bytes. */
+ * The extra session's description starts with this marker. Do not add the
+ * missing brace: existing data files contain these exact bytes. */
 #define KV_DELAY_TEXT "{\"Name\":\"lock-delay\""
 
 /* Encodes a session's fixed-size settings, such as its time to live. To build
@@ -87,9 +87,9 @@ struct kv_internal_range {
     struct kv_range range;
 };
 
-/* Sets *range to a key prefix for looking up data about client sessions. The
- * prefix matches the records of type `kind` that belong to session `id`, or to
- * any session if `id` is 0. */
+/* Fills in *range so that it selects one kind of data about session `id`. For
+ * example, with KV_INTERNAL_LOCK it selects the session's locks. An id of 0
+ * selects the data of all sessions. */
 void kv_internal_range(enum kv_internal_kind kind, uint64_t id,
                        struct kv_internal_range *range);
 

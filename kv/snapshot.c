@@ -76,11 +76,9 @@ static bool put_pair(void *context, const struct kv_pair *pair)
 {
     struct writer *w = context;
     const raft_index moved_to = w->snapshot->moved_to;
-    /* Each pair stores the log index of its last change. If `moved_to` is set,
-     * write that index instead (see kv_snapshot_rebase()).
-     *
-     * Session records are exempt, because a retried write must be answered with
-     * its original index. */
+    /* A snapshot that starts a new cluster gives all client keys the same log
+     * index, `moved_to`. Internal keys keep their own index. They store the
+     * responses to clients' writes, and a retry must get the same response. */
     const bool is_moved =
         moved_to != 0 && !kv_is_internal_key(pair->bytes, pair->key_bytes);
     uint8_t header[SNAPSHOT_PAIR_BYTES + SNAPSHOT_PAIR_V2_EXTRA_BYTES];

@@ -33,12 +33,12 @@ void kv_txn_free(struct kv_txn *txn)
     }
 }
 
-/* Handles only one deleted key per call. A transaction can delete millions of
- * keys, and visiting them all at once would delay heartbeats.
+/* A client's lock on a key is stored in a separate record, which remains when a
+ * transaction deletes a key prefix. Removing millions of such records at once
+ * would delay heartbeats, so each call handles one key.
  *
- * Releasing the keys' locks late is safe. Until the last call, readers see the
- * state from before the transaction. The transaction itself never reads the
- * records that list each session's locks. */
+ * Nobody sees the leftover records. Transactions never read them, and other
+ * readers see the old map until the last call. */
 bool kv_txn_release_next_lock(struct kv *kv)
 {
     struct kv_deleted_tree *const tree =
@@ -50,9 +50,8 @@ bool kv_txn_release_next_lock(struct kv *kv)
         const struct kv_pair *const current =
             kv_tree_find(kv->root, key.key, key.key_bytes);
 
-        /* Release the lock that a client held on the deleted key. The exception
-         * is a key that the transaction created again, and locked for that same
-         * client session. */
+        /* The transaction may have created the key again and locked it for the
+         * same client. In that case the lock must stay. */
         if (current == NULL || current->session != deleted->session) {
             kv_mutate_unlock(kv, deleted->session, &key);
         }
@@ -155,13 +154,14 @@ enum kv_result kv_txn_apply(struct kv *kv, struct kv_command_reader reader)
         kv_txn_drop_deleted_trees(kv);
     }
     kv->rest.is_left = kv->deleted_tree_count > 0;
-    /* kv->gone lists the pairs and nodes that are waiting to be freed. A
-     * rollback puts some of them back in the tree, so take those off the list.
-     * Otherwise a later write could list the same item twice, and corrupt the
-     * list. */
+    /* The transaction put the pairs and nodes that it removed on the garbage
+     * list, kv->gone. A rollback returns them to the tree, so take them off
+     * that list. Otherwise removing one again would link it into the list
+     * twice. */
     while (!holds && kv->gone != gone_before) {
-        /* Pop one item off the list. It is not freed, because the tree `before`
-         * still refers to it. */
+        /* Drop the garbage list's reference to its first item. An item that
+         * existed before the transaction survives, because the old tree still
+         * holds a reference. */
         kv->gone = kv_tree_free(kv->gone, 1);
     }
     kv_tree_release_later(holds ? before : kv->root, &kv->gone);

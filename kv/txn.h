@@ -18,11 +18,11 @@ enum { KV_TXN_READ_BYTES = 8 << 20, KV_TXN_PAIR_BYTES = 200 };
 
 struct kv_txn_result {
     enum kv_result result;
-    /* The data that the operation returns, as it was right after the operation
-     * ran. Read it with kv_txn_each().
+    /* A counted reference that keeps the operation's result in memory. Read the
+     * result with kv_txn_each().
      *
-     * This is a counted reference to one key-value pair (NULL if the key is
-     * missing), or to the whole tree for a read by prefix. */
+     * Points to the key's pair as the operation left it, or is NULL if the key
+     * is missing. For a read by prefix, points to the whole tree. */
     struct kv_item *held;
     /* For a read by prefix, the positions of the matching keys in sorted
      * order. */
@@ -41,10 +41,11 @@ struct kv_txn {
     struct kv_txn *next;
 };
 
-/* Registers `txn` to receive the results of a transaction when its log entry is
- * applied. Set txn->ticket to the number that identifies the transaction, and
- * zero the other fields. The caller owns `txn`, and must keep it valid until
- * kv_txn_end(). */
+/* Asks for a transaction's results to be stored in *txn when its log entry is
+ * applied. First zero *txn, and pick a unique nonzero ticket. Put that ticket
+ * in both txn->ticket and the command that you submit.
+ *
+ * The caller owns *txn, and must keep it valid until kv_txn_end(). */
 void kv_txn_begin(struct kv *kv, struct kv_txn *txn);
 
 /* Undoes kv_txn_begin(), so that `txn` no longer waits for results. Any results

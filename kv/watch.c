@@ -69,11 +69,13 @@ void kv_watch_end(struct kv *kv, struct kv_watch *watch)
     kv_unlock(kv);
 }
 
-/* Returns true if every key in `range` is also in `outer`. The empty prefix
- * contains all client keys, but none of the state machine's internal keys. */
+/* Returns true if every key in `range` is also in `outer`. Each of the two is a
+ * single key or a key prefix. */
 static bool is_within(const struct kv_range *range,
                       const struct kv_range *outer)
 {
+    /* The empty prefix matches every key that clients store. It excludes the
+     * internal keys, under which the server keeps data about sessions. */
     if (outer->key_bytes == 0) {
         return !kv_is_internal_key(range->key, range->key_bytes);
     }

@@ -72,7 +72,7 @@ const char *net_switch_on_declined(struct net_peer *peer)
            "join this one";
 }
 
-/* ---- When another cluster wants to add this server as a member ----------- */
+/* ---- Incoming switch requests -------------------------------------------- */
 
 static const char *decline(struct net *net, struct net_connection *connection)
 {

@@ -13,9 +13,8 @@
 
 #include "net/internal.h"
 
-/* Helps to find a peer that we failed to reach. If the peer has connected to
- * us, returns the best address at which to connect back. Otherwise returns
- * NULL. */
+/* Returns the address at which to call back a peer that has connected to us.
+ * Returns NULL if we have no inbound connection from that peer. */
 static const char *announced_by(const struct net *net,
                                 const struct net_peer *peer)
 {
@@ -24,9 +23,9 @@ static const char *announced_by(const struct net *net,
 
         if (connection->fd >= 0 && net_is_member(net, connection) &&
             connection->hello.server_id == peer->target.server_id) {
-            /* If the peer connected to us, and we still could not reach its
-             * configured address afterward, it has probably moved. In that
-             * case, use the address that it announced in its handshake. */
+            /* The peer has been up since it opened this connection. If dialing
+             * it failed during that time, it has probably moved. Then try the
+             * address that it gave in its handshake. */
             return peer->last_failure_ms > connection->opened_ms
                        ? connection->hello.raft_address
                        : peer->target.address;

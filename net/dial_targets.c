@@ -9,9 +9,9 @@
 
 #include "net/internal.h"
 
-/* Returns true if the outbound connection `peer` can be reused to reach
- * `target`. The addresses must match. So must the server ids, except that an id
- * may still be unknown if `exactly` is false. */
+/* Returns true if the outbound connection `peer` can be reused for `target`, a
+ * server that we want to dial. The addresses must match. If `exactly` is true,
+ * the server ids must match too. */
 static bool is_peer_of(const struct net_peer *peer,
                        const struct net_target *target, bool exactly)
 {
@@ -24,9 +24,9 @@ static bool is_peer_of(const struct net_peer *peer,
     if (sought == target->server_id) {
         return true;
     }
-    /* The ids differ, but this may still be the same server. One of the ids may
-     * not be known yet, or the peer may have introduced itself with the
-     * target's id. */
+    /* We dialed the right address, but expected a different server id than
+     * `target` has. The connection is still usable if either id is unknown, or
+     * if the server that answered turned out to be `target`. */
     return !exactly &&
            (sought == RAFT_NO_SERVER || target->server_id == RAFT_NO_SERVER ||
             (peer->hello_known && peer->hello.server_id == target->server_id));
@@ -37,8 +37,9 @@ static bool is_peer_of(const struct net_peer *peer,
 static struct net_peer *take_matching_peer(struct net_peer *old[], size_t count,
                                            const struct net_target *target)
 {
-    /* Prefer a connection that was opened for the target's server id. Failing
-     * that, settle for one that may lead to the same server. */
+    /* Search twice. First look for a connection with the same address and
+     * server id as `target`. Then also accept looser matches, such as a
+     * connection to that address whose server id is unknown. */
     for (int exactly = 1; exactly >= 0; exactly--) {
         for (size_t i = 0; i < count; i++) {
             struct net_peer *const peer = old[i];
@@ -53,11 +54,7 @@ static struct net_peer *take_matching_peer(struct net_peer *old[], size_t count,
 }
 
 /* Returns true if targets[i] should not be dialed, because it is this server,
- * has no address, or is a duplicate.
- *
- * A target with a server id is a duplicate if an earlier target has the same
- * id. A target without an id is a duplicate if another target will be dialed at
- * its address. */
+ * has no address, or is a duplicate. */
 static bool should_skip(const struct net *net, const struct net_target *targets,
                         size_t count, size_t i)
 {
@@ -72,6 +69,9 @@ static bool should_skip(const struct net *net, const struct net_target *targets,
         const bool same_address =
             strcmp(targets[j].address, target->address) == 0;
 
+        /* If a server id is listed twice, dial only the first entry. If an
+         * entry has no id, compare addresses instead, and prefer an entry that
+         * has an id. */
         if (target->server_id == RAFT_NO_SERVER
                 ? same_address && (!same_id || j < i)
                 : same_id && j < i) {
@@ -146,8 +146,9 @@ bool net_redial(struct net *net, raft_server_id server_id)
             continue;
         }
         peer->awaiting_hello = true;
-        /* Make the next attempt use the peer's configured address. While a
-         * failure is on record, dial.c may try other addresses instead. */
+        /* Forget earlier failures, so that the next attempt dials the peer's
+         * configured address. After a failure, dial.c may guess that the peer
+         * has moved, and dial elsewhere. */
         peer->last_failure_ms = 0;
         peer->backoff_ms = 0;
         if (peer->state == NET_PEER_WAITING) {

@@ -113,10 +113,9 @@ static void log_failure(struct net *net, struct net_peer *peer,
         reason = peer->failure_reason;
     }
     snprintf(peer->reason, sizeof peer->reason, "%s", reason);
-    /* We may dial a server of another cluster many times, and fail each time
-     * for the same reason. Do not log the repeats. Recent failures are
-     * remembered by address, because the struct net_peer may be freed between
-     * attempts. */
+    /* An operator may keep trying to add a server that belongs to another
+     * cluster. Do not log the same rejection each time. Each try may create a
+     * new struct net_peer, so recognize repeats by address. */
     peer->failure_already_logged =
         (peer->declined || strcmp(reason, net_reason_foreign_cluster) == 0) &&
         net_is_repeated_rejection(net, peer->dialled, reason);

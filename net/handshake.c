@@ -122,9 +122,9 @@ static const char *reply_to_hello(struct net *net,
         net->stats.frames_rejected++;
         net_log_rejection(net, connection->from, rejection);
     } else if (frame->route.to == net->self.server_id) {
-        /* The sender addressed us by our id, so this connection replaces its
-         * earlier ones. A sender that omits our id may only be probing to learn
-         * who we are. */
+        /* The peer asked for us by id, so it is reconnecting on purpose. Close
+         * its older connections. A peer that omits our id may just be trying an
+         * unfamiliar address, and still need its existing connection. */
         close_older(net, connection);
     }
     const char *const reason = net_connection_send_hello(net, connection, id);

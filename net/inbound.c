@@ -41,9 +41,9 @@ oldest_non_member(const struct net *net, bool unidentified_only, size_t *count)
 static void evict_if_needed(struct net *net)
 {
     const bool is_full = net->inbound_count == NET_MAX_INBOUND;
-    /* If we must close a connection to make room, a server without a cluster
-     * prefers one that has not completed the handshake. The others may come
-     * from its future peers. */
+    /* Until this server joins a cluster, even its future peers are non-members.
+     * To protect them, count only the connections that have not passed the
+     * handshake, and close those first. */
     const bool has_no_cluster = net->self.cluster_id == 0;
     size_t count;
     struct net_connection *victim =

@@ -30,8 +30,8 @@ function messageOf(key, text) {
 
 // Returns the messages in flight, ready for drawing.
 //
-// The simulated servers form a ring, and a message takes `delay` ticks for each hop. Omit `delay`
-// if the user delivers messages by hand.
+// `delay` is the number of ticks that a message takes between neighbouring servers. Omit it if the
+// user delivers messages by hand.
 function messagesOf(messages, delay) {
   const count = view.servers.length;
   const kinds = {}, links = {};

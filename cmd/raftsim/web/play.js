@@ -6,14 +6,16 @@ const time = {isRunning: false, isFlow: false, isReplay: false, speed: 1, due: 0
 // The text that describes the current event. The field `now` is the headline, and the field
 // `before` is a smaller line that gives the background.
 const news = {now: '', told: '', before: '', rules: [], place: LAST};
-// BEAT_MS is the time between heartbeats at normal playback speed. EVENT is for events that take no
-// time, such as a crash: the playback slider treats each as lasting that many ticks.
+// Two durations for playback:
+// - BEAT_MS is the time between heartbeats at normal speed, in milliseconds.
+// - EVENT is the length, in ticks, that the slider gives to an instant event such as a crash.
 const BEAT_MS = 2400, EVENT = 5;
 
-// ---- Functions that describe the current event ------------------------------
+/* ---- Event descriptions -------------------------------------------------- */
 
-// This function updates the text that describes the current event. Set `flows` while playback runs
-// tick by tick. Uneventful ticks then keep the old text, so that the user has time to read it.
+// Updates the text that describes the current event. The caller passes `flows` as true during
+// continuous playback. The old text then stays until something major happens, such as a commit, so
+// that the user has time to read it.
 function readNews(flows) {
   const ofLesson = lessonNews();
   if (ofLesson) {
@@ -29,8 +31,8 @@ function readNews(flows) {
   if (flows && isFlow && weight < 2 && !harm) return;
   const important = seen.says.filter(([of]) => of === weight).map(([, text]) => text);
   const isPlain = weight < 2 && (isFlow || /^(cut|heal)/.test(seen.event));
-  // Take the last one or two important sentences as this event's description. Earlier sentences
-  // stay in `important`, and may be shown as background.
+  // The simulator describes an event in several sentences, and ranks them by importance. The
+  // headline has little room, so it gets only the last one or two of the top rank.
   const told = isPlain ? '' : important.splice(isFlow ? -1 : -2).join(' ');
   const now = harm?.[0] || (whole.differs?.event === view.position && whole.differs.text) || told || captionOf(seen);
   const place = placeOf(view.position, ticks || undefined), isNext = place > news.place;
@@ -49,7 +51,7 @@ function drawWhy(all) {
       ` ${values || (taken ? '' : 'does not apply here: ') + rules.get(place).says}`));
 }
 
-// ---- Mapping scenario events to positions on the playback slider ------------
+/* ---- Mapping scenario events to positions on the playback slider --------- */
 
 const lengthOf = (event) => (event === 0 ? 0 : whole.flows[event]?.ticks || EVENT);
 
@@ -67,12 +69,12 @@ function lookAtPlace(place) {
   if (lessonHere() && !isStop()) step(1);
 }
 
-// Returns, for each position of the playback slider, the terms that have a leader. For example, [2,
-// 3] means that the leaders of terms 2 and 3 coexist.
+// Returns an array with one element per position of the playback slider. Each element lists the
+// terms of the servers that are leaders at that moment.
 function termsLed() {
   const led = whole.led.map(([event, count, id, term]) => [placeOf(event, whole.flows[event] ? count : 0), id, term]);
-  // While a quiz question is unanswered, stop at the current playback position. Showing who leads
-  // later could give away the answer.
+  // While a quiz question is unanswered, report no leaders beyond the current playback position.
+  // Showing who leads later could give away the answer.
   const moments = Array.from({length: placeOf(whole.end)}, () => []), last = hidesEnd() ? placeOf(view.position) : moments.length;
   led.forEach(([from, id, term], i) => {
     const to = led.find(([, other], k) => k > i && other === id)?.[0] ?? last;
@@ -81,21 +83,21 @@ function termsLed() {
   return moments;
 }
 
-// ---- Rendering --------------------------------------------------------------
+/* ---- Rendering ----------------------------------------------------------- */
 
 const told = (verb) => whole.told.filter(([, what]) => what === verb);
 // Returns the scenario's chapters, each as [event number, title]. A line `mark TITLE` in the
 // scenario starts a chapter.
 function chapters() {
-  // Lessons (see lesson.js) are divided differently: each point at which playback pauses starts an
-  // untitled chapter.
+  // Chapters are the sections of a scenario that Page Up and Page Down jump between. In a guided
+  // lesson (lesson.js), a chapter starts wherever playback pauses.
   if (lessonHere()) return lessonHere().steps.filter(({pauses}) => pauses).map(({at}) => [at, '']);
   return told('mark').map(([position, , text]) => [position + 1, text]);
 }
 
-// Returns the heading for the current section of the scenario. A title like "(c) S1 crashes" would
-// give away the outcome. So until the section's last event, return only its label "(c)", or '' if
-// it has no label.
+// Returns the title of the scenario's current chapter, such as "(c) S1 crashes". The full title
+// would give away the outcome, so until the chapter's last event only a prefix like "(c)" is
+// returned.
 function chapterHere() {
   const all = chapters(), i = all.findLastIndex(([at]) => at <= view.position);
   if (i < 0) return '';
@@ -116,8 +118,8 @@ function clusterHere() {
 function drawSaid() {
   const questions = withAnswers(whole), {position} = view;
   redraw('questions', [questions, position, whole.end], drawQuestions);
-  // `isTold` is true if the user has answered a quiz question whose solution appears at this event.
-  // The scenario's text for the next event usually explains that solution, so show it now too.
+  // Once the user has answered a quiz question, show its explanation right away. Scenarios usually
+  // put that explanation in the next event's caption, so include that caption too.
   const isTold = questions.some(({known, given}) => known === position && given);
   put(byId('said'), {text: told('say').filter(([at]) => at === position || (isTold && at === position + 1))
     .map(([, , text]) => text).join(' ')});
@@ -222,7 +224,7 @@ function renderAfter() {
   look(view.position, ticks || undefined);
 }
 
-// ---- Functions that control playback ----------------------------------------
+/* ---- Playback controls --------------------------------------------------- */
 
 // Playback waits while the cluster is scrolled out of view. This set holds the ids of the visible
 // HTML elements that show the cluster.
@@ -273,8 +275,8 @@ function run() {
     pause();
   } else {
     if (lessonHere() && isAtEnd()) look(0);
-    // The two texts differ only if the user's latest edit of the scenario is invalid. Playback can
-    // overwrite that edit, so save it for Undo.
+    // If the text in the editor (`story`) has an error, we play its last valid version (`played`).
+    // Playback may copy that version back into the editor, so save the user's text for Undo.
     if (story !== played) former.push([story, view.position, ticks]);
     Object.assign(time, {isRunning: true, due: 0, isReplay: view.position < whole.end});
     goOnIn(0);
@@ -322,7 +324,7 @@ const openStory = (name) => openText(scenarios.get(name));
 
 const goHome = () => change(...own);
 
-// ---- Keyboard shortcuts -----------------------------------------------------
+/* ---- Keyboard shortcuts -------------------------------------------------- */
 
 const keys = {
   ' ': run,
@@ -385,7 +387,7 @@ async function copy({target}, text) {
 const urlHere = () => location.href.replace(/#.*|$/, linkHere());
 const frameHere = () => `<iframe src="${urlHere()}&amp;embed" width="600" height="620" title="Raft"></iframe>`;
 
-// ---- Startup ----------------------------------------------------------------
+/* ---- Startup ------------------------------------------------------------- */
 
 const INTRODUCTORY = ['fig4-states', 'c03-vote-kept', 'two-leaders', 'fig6-log', 'fig8'];
 

@@ -1,5 +1,5 @@
-// quiz.js - shows a scenario's quiz questions (recording/quiz.h), and hides whatever would reveal a
-// solution early.
+/* quiz.js - shows a scenario's quiz questions (recording/quiz.h), and hides whatever would reveal a
+ * solution early. */
 
 // The user's answers, as a map from question id to the number of the chosen answer (from 1).
 const answered = new Map();
@@ -17,12 +17,13 @@ const withAnswers = ({title, questions}) => questions.map((question) => {
 const isOpen = ({given, known}) => !given && view.position < known;
 const hidesEnd = () => !isSpoiled && withAnswers(whole).some(isOpen);
 
-// Returns the point in the scenario to jump to after the user answers a quiz question. Usually that
-// is `known`, where the scenario checks the answer. A vote may have been cast earlier, so a
-// question about a vote jumps to that moment.
+// Returns the number of the event that shows the solution to a quiz question. The page jumps there
+// once the user has answered.
 function reasonOf({asked, known, what}) {
   const [, id] = /^S(\d+)\.vote$/.exec(what) || [];
   const voteAt = (event) => simulator.look(event).servers[id - 1].vote;
+  // Event number `known` is where the scenario checks the answer. If the question asks how a server
+  // votes, go back from there to the event in which the server cast its vote.
   let at = known;
   if (id && voteAt(asked) !== voteAt(known)) while (voteAt(at - 1) === voteAt(known)) at--;
   return at;

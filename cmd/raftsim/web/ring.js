@@ -82,22 +82,22 @@ class Ring {
 
   // Draws `cluster`, an object with the four fields below. Omit any value that is unknown.
   //
-  // servers: a list of {id, name, role, term, timer, of, votes, voters}
-  //   timer    the ticks left until the server times out
-  //   of       the full length of that timeout, in ticks
-  //   Simulated servers also have `incomingSnapshot` and the fields from membershipOf().
+  // `servers` is a list of {id, name, role, term, timer, of, votes, voters}.
+  //   - `timer` is the number of ticks until the server's timeout.
+  //   - `of` is the timeout's full length, in ticks.
+  //   - Simulated servers also have `incomingSnapshot` and the fields from membershipOf().
   //
-  // links: a list of {from, to, cut}
-  //   cut      true if the link drops messages, false if it holds them back
+  // `links` is a list of {from, to, cut}.
+  //   - `cut` is true if the link drops messages, and false if it holds them back.
   //
-  // client: {server, asked, told, isRead, value, isStale}
-  //   asked    the client's request, such as "x=1"
-  //   told     the outcome so far: 'nothing', 'done', 'refused' or 'unknown'
+  // `client` is {server, asked, told, isRead, value, isStale}.
+  //   - `asked` is the client's request, such as "x=1".
+  //   - `told` is the outcome so far: 'nothing', 'done', 'refused' or 'unknown'.
   //
-  // messages: a list of {key, from, to, look, label, text, description, at, perTick}
-  //   look     the message's CSS class
-  //   at       its position, from 0 at the sender to 1 at the receiver
-  //   perTick  how much `at` grows in each tick
+  // `messages` is a list of {key, from, to, look, label, text, description, at, perTick}.
+  //   - `look` is the message's CSS class.
+  //   - `at` is its position, from 0 at the sender to 1 at the receiver.
+  //   - `perTick` is how much `at` grows in each tick.
   draw(cluster, ms = 0) {
     const [links, client, servers, messages] = this.layers;
     this.cluster = cluster;

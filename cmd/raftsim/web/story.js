@@ -42,9 +42,10 @@ function readEvents(text, {lines}) {
   })};
 }
 
-// Returns the scenario's text, cut off partway through the `run` command that `flow` describes. For
-// example, if `count` is 4, `run 10 delay=2` becomes `run 4 delay=2`, and all later lines are
-// dropped.
+// Returns the scenario's text, shortened so that it ends `count` ticks into a `run` command. `flow`
+// gives that command's line number and message delay.
+//
+// For example, with a count of 4, `run 10 delay=2` becomes `run 4 delay=2`.
 const cut = (flow, count) =>
   [...played.split('\n').slice(0, flow.line - 1), `run ${count} delay=${flow.delay}`, ''].join('\n');
 
@@ -118,13 +119,13 @@ function happen(line) {
 // scenario's last line.
 function undo() {
   const [text, event, count] = former.pop() || [story.trimEnd().replace(/[^\n]*$/, '')];
-  // Make the restored text current before calling change(). Otherwise change() would see a new
-  // edit, and push it onto the undo stack.
+  // An undo must not itself go on the undo stack. change() pushes onto that stack whenever `text`
+  // differs from `story`, so make them equal first.
   story = text;
   change(text, event, count);
 }
 
-// ---- Advancing time ---------------------------------------------------------
+/* ---- Advancing time ------------------------------------------------------ */
 
 // Returns the default time that a message takes to arrive, in ticks. It is short enough
 // that a reply arrives well before the next heartbeat.
@@ -153,9 +154,9 @@ function goOn() {
   }
 }
 
-// Returns true if playback should pass this event without stopping. Playback always stops at an
-// event with a caption (a `say` line). Ordinary scenarios also stop at every other event except
-// checks such as `expect`. Lessons (lesson.js) stop only at captions.
+// Returns true if playback should pass this event without stopping. Playback passes checks such as
+// `expect`, and in a guided lesson (lesson.js) it passes all events. However, it always stops at an
+// event that has a caption.
 const isSilent = (event) => (whole.checks[event] || Boolean(lessonHere())) && !whole.told.some(([at, verb]) => at === event && verb === 'say');
 const isStop = () => view.position === 0 || view.position === whole.end || !isSilent(view.position);
 
@@ -168,17 +169,17 @@ function step(direction) {
   else do look(view.position + direction); while (!isStop());
 }
 
-// ---- Scenarios in URLs ------------------------------------------------------
+/* ---- Scenarios in URLs --------------------------------------------------- */
 
 const scenarios = new Map(); // the text of each built-in scenario, by name
 const titleOf = (name) => /^title +(.*)/m.exec(scenarios.get(name))?.[1];
 const nameHere = () => [...scenarios.keys()].find((name) => scenarios.get(name) === played);
 
-// The view that the page shows, which also ends the URL, as in #fig8@20&figure. It is one of:
-//   ''        the simulator
-//   'embed'   the simulator, embedded in another page
-//   'live'    the real cluster
-//   'figure'  the list of Raft rules
+// Says which view the page shows. The value is appended to the URL, as in #fig8@20&figure.
+// - '' is the simulator.
+// - 'embed' is the simulator, embedded in another page.
+// - 'live' is the real cluster.
+// - 'figure' is the list of Raft rules.
 let part = '';
 
 // Returns the URL fragment for the scenario and event on display. A built-in scenario appears by
@@ -190,15 +191,16 @@ function linkHere() {
 
 const decodeLink = (text) => { try { return decodeURIComponent(text); } catch { return undefined; } };
 
-// Parses the URL fragment. Returns the scenario's `text`, the `event` to show, and the `count` of
-// ticks to play in that event. Returns undefined if the URL has no scenario.
+// Parses the URL fragment, and returns the scenario's `text` and the position to show. For example,
+// #fig8@20.3 means 3 ticks (`count`) after the start of event 20 (`event`). Returns undefined if
+// the URL has no scenario.
 function readLink() {
   const [, text, event, count] = /^#?(.*?)(?:@(\d+)(?:\.(\d+))?)?$/.exec(location.hash.split('&')[0]);
   if (!text) return undefined;
   const known = scenarios.get(text), named = known || decodeLink(text);
   if (named === undefined || (!named.endsWith('\n') && simulator.play(named))) {
-    // The URL holds a scenario's text, but has been truncated. Load the scenario's complete lines,
-    // and report the problem.
+    // The link was cut off in the middle of the scenario's text. Drop the partial last line, load
+    // what remains, and tell the user.
     const left = decodeLink(/^.*%0A|/i.exec(text)[0]);
     return {text: left || FIRST, problem: `This link is incomplete: ${left ? 'the end of its scenario' : 'its scenario'} is missing. Check that you copied the whole link.`};
   }
@@ -208,13 +210,13 @@ function readLink() {
   return {text: named, event: Number(event ?? (known || asks ? 0 : LAST)), count: Number(count ?? MOST_TICKS)};
 }
 
-// ---- Functions that save state across reloads -------------------------------
+/* ---- Page reloads -------------------------------------------------------- */
 
-// The URL fragment that the page last put in the address bar is kept here. After a reload, it shows
-// whether the saved playback state belongs to the page's URL.
+// The URL fragment that we last put in the address bar. save() stores it in sessionStorage, along
+// with the playback position. A reload restores that position only if the URL still matches.
 let address = location.hash;
-// The URL fragment before the last update. If the user reloads just as the page updates its URL,
-// the browser loads this older one. The playback state must be restored then too.
+// The previous value of `address`. A reload can race with our update of the address bar, and load
+// the previous URL. We therefore restore the playback position for either URL.
 let previousAddress = address;
 
 function showLink() {
@@ -241,7 +243,7 @@ function readSaved() {
   return isReload && [all?.address, all?.previousAddress].includes(location.hash) ? all : undefined;
 }
 
-// ---- Opening scenario files -------------------------------------------------
+/* ---- Opening scenario files ---------------------------------------------- */
 
 async function openFile(file) {
   const reject = (problem) => { byId('stories').close(); tell(`${file.name} ${problem}`); };

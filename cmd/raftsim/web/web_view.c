@@ -214,8 +214,9 @@ static void put_ways(FILE *out, const struct timeline *timeline)
             event->state == NULL) {
             continue;
         }
-        /* Print the event as a JSON array that begins with the message's
-         * number. For a message being sent, that is all: [7]. */
+        /* Each item in the output is a JSON array that starts with a message
+         * number. Sending message 7 is printed as just [7]. Deliveries and role
+         * changes get more elements below. */
         fprintf(out, "%s[%llu", separator, (ull)event->number);
         separator = ",";
         if (event->state != NULL) {

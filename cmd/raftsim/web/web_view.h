@@ -14,9 +14,9 @@
 struct web_view {
     struct scenario *scenario; /* NULL until a scenario is played */
     struct timeline timeline;
-    /* True if web_view_advance_and_print() ran ticks that it could not add to
-     * the scenario's last command. The simulation then no longer matches the
-     * scenario, so web_view_play() must start over. */
+    /* True if the simulation has run for more ticks than the scenario says.
+     * This happens if we advance a scenario that does not end with a `run`
+     * command. web_view_play() must then start over. */
     bool is_ahead;
 };
 

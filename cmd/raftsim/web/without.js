@@ -1,8 +1,8 @@
-// without.js - lets the user turn off one of Raft's rules, and searches random scenarios for a
-// resulting safety violation (Figure 3 of the Raft paper).
+/* without.js - lets the user turn off one of Raft's rules, and searches random scenarios for a
+ * resulting safety violation (Figure 3 of the Raft paper). */
 
-// The Raft rules for which the page offers to search for a safety violation. With one of these
-// rules turned off, random scenarios soon find a violation. raft/rules.h explains the names.
+// The rules that the user can turn off for a random search. Without any one of them, Raft soon
+// fails. raft/rules.h explains the names.
 const SEARCHABLE = ['RV_2', 'CND_2', 'UP_1', 'LDR_4', 'CM_1', 'PS_1', 'AE_1', 'AE_2', 'AE_3'];
 // Matches the scenario option that turns a Raft rule off (without=RULE) or on (with=RULE). The
 // groups capture the start of the line, the word "with" or "without", and the rule's name.
@@ -71,8 +71,8 @@ async function goWithout(tag, seed = Date.now() % 1e9 + 1) {
       lines = randomScenario(tag, any);
       harm = await harmOf(player, lines);
     }
-    // The search tries hundreds of scenarios per second. To show progress cheaply, draw
-    // only about three of them per second.
+    // This loop tries hundreds of random scenarios per second. Drawing them all would slow it down,
+    // so draw only about three per second to show progress.
     if (began > drawn + 330 && player.text) {
       [view, drawn] = [player.look(LAST), began];
       ring.draw(clusterHere());
