@@ -138,10 +138,10 @@ static int sleep_for(struct net *net, uint64_t ms)
         net_select_readable(&net->select_set, net->wake_fds.read_fd)) {
         net_wake_drain(&net->wake_fds);
     }
-    /* Clear wake_wanted only after emptying the wake-up pipe. In the opposite
-     * order, we could discard the byte from a new net_wake() call but leave the
-     * flag set. Later calls would then see the flag and not write to the
-     * pipe. */
+    /* While wake_wanted is set, net_wake() assumes that a wake-up is pending
+     * and does not write to the pipe. So clear the flag after emptying the
+     * pipe, never before. Otherwise we could end up with the flag set and the
+     * pipe empty. */
     atomic_exchange(&net->wake_wanted, false);
     errno = error;
     return count;

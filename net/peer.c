@@ -34,9 +34,9 @@ struct net_peer *net_peer_create(struct net *net,
  * nothing until it becomes writable. */
 void net_peer_flush(struct net *net, struct net_peer *peer)
 {
-    /* During the handshake, retry even if the last write blocked. TLS cannot
-     * encrypt our data until the peer has answered, so a write can block
-     * although the socket has room. */
+    /* During the handshake, ignore `blocked` and try to write on every call.
+     * TLS holds back our data until the peer answers, and that answer may have
+     * arrived since the last try. */
     if (peer->state < NET_PEER_HANDSHAKING ||
         (peer->state == NET_PEER_OPEN && peer->connection.blocked) ||
         !net_connection_has_output(&peer->connection)) {
@@ -111,9 +111,9 @@ static const char *mark_open(struct net *net, struct net_peer *peer)
         net->now_ms + NET_PING_INTERVAL * (uint64_t)net->heartbeat_ms;
     net_log(net, "peer connected addr=%s id=%016" PRIx64, peer->dialled,
             peer->hello.server_id);
-    /* If we connected without knowing the peer's id, send our HELLO again, now
-     * addressed to that id. The peer takes a HELLO without its id for a mere
-     * probe, and would keep our stale connections open (handshake.c). */
+    /* If we dialed without knowing the peer's id, repeat our HELLO, now
+     * addressed to that id. This tells the peer to close any older connections
+     * from us, such as one left over from before we restarted. */
     return peer->target.server_id == RAFT_NO_SERVER
                ? net_connection_send_hello(net, &peer->connection,
                                            peer->hello.server_id)
@@ -150,9 +150,9 @@ static const char *handle_hello(struct net *net, struct net_peer *peer,
 
     if (net_peer_has_moved(peer) &&
         hello->server_id != peer->target.server_id) {
-        /* We were looking for the peer at an address to which it might have
-         * moved, but a different server answered. Keep what we know about the
-         * peer unchanged. */
+        /* We guessed the peer's new address, but reached some other server.
+         * Return now, so that we do not record that server's details as the
+         * peer's. */
         return net_reason_wrong_server;
     }
     peer->awaiting_hello = false;

@@ -43,9 +43,9 @@ static void resend_hello(struct net *net)
             (!connection->hello_received && !connection->refused)) {
             continue;
         }
-        /* A server whose handshake we rejected may still be connected.
-         * Disconnect it so that it tries again, because we may accept it
-         * now. */
+        /* Also disconnect any server whose handshake we rejected, so that it
+         * tries again. Our cluster id may have just changed to match that
+         * server's. */
         if (connection->refused ||
             net_foreign_cluster(net, &connection->hello) ||
             net_connection_send_hello(net, connection,
@@ -171,8 +171,8 @@ void net_invite(struct net *net, raft_server_id server_id)
 }
 
 /* Returns what the given server said about itself in its handshake, or NULL.
- * Our own connection to that server is checked first, because any process can
- * connect to us and claim an id. */
+ * Prefers a connection that we opened to one that we accepted, because any
+ * process can connect to us and claim an id. */
 const struct net_hello *net_hello_of(const struct net *net,
                                      raft_server_id server_id)
 {
@@ -232,9 +232,9 @@ static void configure(void *self, const struct raft_config *config)
     net->has_moved = false;
     for (size_t i = 0; i < config->member_count; i++) {
         const struct raft_member *const member = &config->members[i];
-        /* If we have moved, the configuration may still list our old address.
-         * Connect to that address like any other, because another member may
-         * have taken it over. */
+        /* The configuration may list this server under an address that it no
+         * longer uses. Dial that address to learn who is there now. For
+         * example, we may have swapped addresses with another member. */
         const bool is_old_address =
             member->id == net->self.server_id &&
             strcmp(member->address, net->self.raft_address) != 0;

@@ -26,8 +26,9 @@ static void send_ping(struct net *net, struct net_peer *peer)
     }
     peer->ping_sent = true;
     /* Record where the PING ends in the output stream, so that we can tell when
-     * it has been delivered. The position may turn out slightly too high,
-     * because an outdated heartbeat can still be cut from the queue. */
+     * it has been delivered. This may be a slight overestimate (queued
+     * heartbeats can be dropped), which at worst delays the timeout a
+     * little. */
     peer->ping_end = connection->sent_bytes + net_buffer_count(&connection->tx);
     peer->acked_bytes = acked_bytes(connection);
     peer->acked_ms = net->now_ms;
@@ -37,11 +38,12 @@ static void check_pong_timeout(struct net *net, struct net_peer *peer)
 {
     const uint64_t acked = acked_bytes(&peer->connection);
 
-    /* On a slow link, the PING may be stuck behind earlier data. Restart the
-     * timeout whenever TCP delivers more of that data.
+    /* On a slow link, the PING may still be queued behind other data, so the
+     * peer cannot answer yet. Restart the timeout as long as that data keeps
+     * moving.
      *
-     * Data sent after the PING does not count. Otherwise a hung peer would look
-     * alive, because its kernel keeps acknowledging data. */
+     * Stop once the PING is delivered, because TCP keeps acknowledging data
+     * even if the peer's process hangs. */
     if (acked > peer->acked_bytes && peer->acked_bytes < peer->ping_end) {
         peer->acked_ms = net->now_ms;
     }

@@ -7,8 +7,8 @@
 #include "net/clock.h"
 #include "raft/base/numbers.h"
 
-/* A round is the time that one batch of writes or reads takes to complete. If a
- * round lasts longer than this, new requests stop waiting for it. */
+/* New requests normally wait until the batch in flight has completed. This is
+ * the longest that they wait for it. */
 #define LONG_ROUND_NS (20 * NS_PER_MS)
 
 void batcher_start(struct batcher *batcher, size_t count, uint64_t now_ns)
@@ -31,9 +31,9 @@ size_t batcher_target_size(struct batcher *batcher, bool decided,
         batcher->count = 0;
         batcher->until_ns = now_ns + raft_max(NS_PER_MS, batcher->round_ns / 4);
     }
-    /* Stop waiting for more requests at the deadline. Do not wait at all if the
-     * last request was very slow: that suggests a slow network, where larger
-     * batches gain little. */
+    /* Start the next batch, however small, once the deadline has passed. Do the
+     * same while requests are very slow to complete. That suggests a slow
+     * network, where holding requests back would only add delay. */
     if (now_ns >= batcher->until_ns || batcher->round_ns >= LONG_ROUND_NS) {
         batcher->wanted = 1;
         return 1;

@@ -21,21 +21,24 @@ struct batcher {
     /* The number of queued requests that the next batch waits for. With 0 or 1,
      * the batch starts as soon as there is a request. */
     size_t wanted;
-    /* The deadline for starting the next batch. After this time, a single
-     * queued request is enough. */
+    /* When to stop waiting for the next batch to fill up. After this time, the
+     * batch starts with whatever requests are queued. */
     uint64_t until_ns;
-    /* Latency of the most recently completed write or read. */
+    /* How long the latest request took to complete, from when its batch
+     * started. Serves as an estimate of the time that one batch takes. */
     uint64_t round_ns;
 };
 
 /* Records that a batch of `count` requests is now in flight. */
 void batcher_start(struct batcher *batcher, size_t count, uint64_t now_ns);
 
-/* Returns how many client requests must be queued before they are started
- * together as the next batch. `waiting` is the number queued now.
+/* Returns how many requests must be queued before the next batch starts.
+ * SIZE_MAX means "wait for the previous batch", and 1 means "start with
+ * whatever is queued".
  *
- * `decided` is true if the previous batch has completed. Until it has, the
- * result is SIZE_MAX ("keep waiting"), unless batches are taking too long. */
+ * `decided` is true if the previous batch has completed. `waiting` is the
+ * number of requests queued now, which helps to estimate how many clients are
+ * active. */
 size_t batcher_target_size(struct batcher *batcher, bool decided,
                            size_t waiting, uint64_t now_ns);
 

@@ -18,12 +18,12 @@
  * effect. A caller that gave up first could only report "unknown". */
 #define GRACE_NS (200 * NS_PER_MS)
 
-/* Limits the total size of the writes in progress. A follower forwards writes
- * to the leader on the connection that also carries Raft messages, and must
- * leave room for those.
+/* New requests are held back once the unfinished writes add up to this many
+ * bytes. Otherwise a follower could fill its send queue with forwarded writes,
+ * leaving no room for Raft messages.
  *
- * The last write may overshoot the limit. So keep this at least one
- * maximum-size write below max_queue_bytes (net/net.h). */
+ * This limit plus one maximum-size write must fit in that queue
+ * (max_queue_bytes in net/net.h). */
 enum { WINDOW_BYTES = 4 << 20 };
 
 /* One request that the application made through the library. Both the event
@@ -227,8 +227,9 @@ static void collect(struct call *call, char *answer)
  * calls->lock. */
 static void submit_backlog(struct calls *calls)
 {
-    /* FORWARDED_MAX is the limit because a follower forwards each call to the
-     * leader, and can track only that many at a time. */
+    /* Allow at most FORWARDED_MAX calls in progress. A follower must forward
+     * each call to the leader, and its table of forwarded requests has only
+     * that many slots. */
     while (calls->backlog.first != NULL && calls->in_server < FORWARDED_MAX &&
            calls->bytes_in_server < WINDOW_BYTES) {
         struct call *call = calls->backlog.first;

@@ -56,12 +56,13 @@ struct calls {
     /* state_changed is true if entries were applied and the application has not
      * been told yet. leader_changed is the same for a change of leader. */
     bool state_changed, leader_changed;
-    /* The server's state as of the last calls_on_status(). That function
-     * detects a new leader or newly applied entries by comparing against these
-     * fields. Timeout messages also use them to name a likely cause. */
+    /* The last applied index, leader and term that we have seen. When one of
+     * them changes, we notify the application. */
     raft_index applied;
     raft_server_id leader;
     raft_term leader_term;
+    /* Copied from the server's status, so that we can tell the application why
+     * a request timed out. */
     bool is_out_of_disk_space;
     char not_ready_reason[STATUS_REASON_BYTES];
 };

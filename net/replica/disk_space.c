@@ -17,9 +17,9 @@
 /* How often to measure free space while this server is not writing to disk.
  * During writes, the storage layer measures it anyway. */
 #define IDLE_NS (1000 * NS_PER_MS)
-/* When the leader's disk fills up, the followers' disks are probably about to
- * fill too. The leader rejects writes for this long, so that they have time to
- * report it. Writes then resume if a majority has space. */
+/* How long the leader rejects writes after its own disk fills. The followers
+ * store the same data, so their disks may be full too, and they need time to
+ * tell the leader. Writes then resume if a majority has space. */
 #define PEER_REPORT_NS (1000 * NS_PER_MS)
 
 /* ---- This server's disk -------------------------------------------------- */
@@ -146,9 +146,9 @@ static bool quorum_lacks_space(const struct server *server, char *names,
     const struct raft_votes old = raft_count_votes(config, false, has_space);
     const struct raft_votes new = raft_count_votes(config, true, has_space);
 
-    /* Reject writes if a disk is full and no reachable majority has space. Also
-     * reject them briefly after our own disk fills, because the followers may
-     * not have reported their full disks yet. */
+    /* Reject writes if some member's disk is full and no reachable majority has
+     * space. Also reject them just after our own disk fills. The followers
+     * store the same data, so they may be about to report full disks too. */
     return used > 0 && (old.yes < old.majority ||
                         (config->is_joint && new.yes < new.majority) ||
                         server->ticked_until_ns <
@@ -169,9 +169,9 @@ static void check_disks(struct server *server)
         quorum_lacks_space(server, names, sizeof names);
     status->disk_full_reason[0] = '\0';
     if (disk_space->rejects_writes) {
-        /* Without an adds_data callback, we cannot recognize deletions, so a
-         * full disk blocks them like any other write. In that case, do not
-         * advise the user to delete data. */
+        /* Suggest deleting data only if deletions still get through. They do if
+         * the state machine can tell them from other writes, using its optional
+         * adds_data callback. */
         snprintf(status->disk_full_reason, sizeof status->disk_full_reason,
                  "no room on the disk of %s: %sfree up disk space there", names,
                  server->machine.adds_data != NULL ? "delete data, or " : "");
@@ -239,9 +239,9 @@ bool disk_space_wants_snapshot(const struct server *server, uint64_t grown)
     const uint64_t old_bytes = server->snapshots.file_bytes;
 
     if (server->disk_space.is_over_quota) {
-        /* We have hit a disk quota. A snapshot would let us delete old log
-         * files, so try to take one, although we cannot tell whether it will
-         * fit. */
+        /* We have hit a disk quota, so ask for a snapshot, which lets us delete
+         * old log files. Skip the size checks below, because we do not know how
+         * much space the quota leaves. */
         return true;
     }
     if (server->disk_space.state == DISK_SPACE_OK) {

@@ -56,12 +56,11 @@ const char *disk_space_stall_reason(const struct server *server);
  * disk space. Returns true if the write was rejected. */
 bool disk_space_reject_write(struct server *server, struct request *request);
 
-/* Returns true if disk space is short and a new snapshot would free some. A
- * snapshot frees space if it lets us delete whole log files, or if it is
- * smaller than the previous snapshot.
+/* Returns true if disk space is short and taking a snapshot would free some. A
+ * snapshot replaces old log files. It also replaces the previous snapshot,
+ * which saves space if the state machine has shrunk.
  *
- * `grown` is the number of bytes logged since the previous snapshot. It
- * estimates how much of the log could be deleted. */
+ * `grown` is the number of bytes logged since the previous snapshot. */
 bool disk_space_wants_snapshot(const struct server *server, uint64_t grown);
 
 #endif

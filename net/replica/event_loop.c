@@ -76,9 +76,9 @@ void server_on_message(struct server *server,
         }
         break;
     case RAFT_APPEND_ENTRIES_RESULT:
-        /* Handle the reply without advancing Raft's clock first. Otherwise a
-         * leader whose process was just paused would see a long silence from
-         * its followers, and step down. */
+        /* Do not advance Raft's clock before handling a follower's reply. A
+         * leader steps down if a majority stays silent for an election timeout
+         * (CheckQuorum). This reply may be the one that prevents that. */
         receive(server, message);
         break;
     case RAFT_REQUEST_VOTE:
@@ -95,8 +95,9 @@ void server_on_message(struct server *server,
         }
         break;
     case RAFT_INSTALL_SNAPSHOT_RESULT:
-        /* Handle the reply without advancing Raft's clock first. Otherwise a
-         * leader whose process was just paused could step down needlessly. */
+        /* A follower has answered a snapshot chunk. Tell Raft before advancing
+         * its clock, or the follower might count as silent. A leader steps down
+         * when a majority is silent for too long (CheckQuorum). */
         receive(server, message);
         snapshots_on_reply(server, message);
         break;
@@ -177,9 +178,7 @@ static void reject_requests(struct server *server, struct request *request)
     }
 }
 
-/* Returns true if this server may take new requests from its queue. If another
- * cluster should be serving our clients (see join_must_yield()), rejects all
- * queued requests and returns false. */
+/* Returns true if this server may take new requests from its queue. */
 static bool accepts_requests(struct server *server)
 {
     char reason[1];
@@ -191,6 +190,8 @@ static bool accepts_requests(struct server *server)
         clones_in_grace_period(server)) {
         return false;
     }
+    /* Reject everything if our cluster is an accidental duplicate of another.
+     * If both served clients, their data would diverge. */
     if (join_must_yield(server, reason, sizeof reason)) {
         reject_requests(server, request_queue_take_all(server->request_queue));
         return false;
@@ -209,10 +210,10 @@ static void step_node(struct server *server)
                           request_queue_take_others(server->request_queue));
     }
     report_persisted(server);
-    /* Check the leader's lease against a time that is later than the reads'
-     * arrival. So advance the clock here, after dequeuing them. Otherwise a
-     * process that was just paused could rely on an expired lease, and return
-     * stale data (docs/consistency.md). */
+    /* Advance the clock after taking reads from the queue, and before serving
+     * them. Suppose that this process was paused just before a read arrived.
+     * With an outdated clock, the leader could trust an expired lease and
+     * return stale data (docs/consistency.md). */
     advance_clock(server);
     writes_poll(server, accepts);
     reads_start(server, accepts);

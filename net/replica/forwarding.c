@@ -20,9 +20,10 @@ enum {
     /* Size of the fixed part of the leader's reply: the header, the request's
      * outcome (1 byte) and the leader's last applied index (8 bytes). */
     ANSWER_BYTES = HEADER_BYTES + 9,
-    /* Size of the longer header in messages of kind NOTE_WITH_POLICY. It adds
-     * the sender's policy (8 bytes) and the request type (1 byte). A policy is
-     * a hash of a server's access rules and size limits. */
+    /* Header size for a request whose permissions and size the follower has
+     * already checked. The extra fields are a hash of the follower's settings
+     * (8 bytes) and the request type (1 byte). The leader trusts the check only
+     * if its own hash matches. */
     POLICY_HEADER_BYTES = HEADER_BYTES + 9,
     /* Size of an encoded struct apply_result: the state machine's result code
      * (4 bytes) and a log index (8 bytes). */
@@ -35,20 +36,19 @@ enum {
     /* How long to wait for the leader's reply before forwarding a read again. A
      * message may have been lost, and a read is safe to repeat. */
     READ_RETRY_MS = 500,
-    /* After the leader replies, how long this follower waits to catch up with
-     * it, so that the client's next read sees the result. Allows for several
-     * heartbeats. Used only by poll_attempt(). */
+    /* How long poll_attempt() waits for this follower to apply the log up to
+     * the index in the leader's reply. The wait lets the client's next read see
+     * the result. It spans several heartbeats. */
     APPLY_MS = 300,
-    /* After a leader change, how long poll_attempt() still waits for the old
-     * leader to answer a forwarded write. The wait is worthwhile, because the
-     * new leader's AppendEntries soon shows the old one whether the write was
-     * committed. */
+    /* Suppose that we forward a write to S1, and then S2 becomes leader. S1
+     * soon learns from S2 whether the write was committed, and can still tell
+     * us. poll_attempt() waits this long for that answer. */
     DEPOSED_MS = 2000
 };
 
-/* The leader's reply to a forwarded write normally carries its applied index.
- * This value, sent in its place, means "rejected because the cluster is out of
- * disk space". Older releases ignore the index in a rejection. */
+/* The leader puts this value in its reply's index field to say "write rejected:
+ * out of disk space". Reusing the field is safe for older followers, because
+ * they ignore the index in a rejection. */
 #define INDEX_DISK_FULL UINT64_MAX
 
 /* ---- Functions that run on the follower that forwards a request ---------- */
@@ -138,8 +138,9 @@ static void send_to_leader(struct server *server, struct forwarded_request *f,
     free(message);
 }
 
-/* Completes a forwarded request whose caller does its own retries. The caller
- * receives `outcome`, and any result that the leader sent. */
+/* Completes a request that is forwarded only once, such as one from raftd's
+ * HTTP server. Reports `outcome` and any result from the leader. Retrying after
+ * a failure is up to whoever submitted the request. */
 static void end_attempt(struct server *server, struct forwarded_request *f,
                         enum request_outcome outcome)
 {
@@ -192,9 +193,10 @@ static void poll_attempt(struct server *server, struct forwarded_request *f,
         if (status->last_applied >= f->read_index) {
             end_attempt(server, f, REQUEST_DONE);
         } else if (now_ns >= f->retry_ns) {
-            /* The leader has replied, but this follower has not caught up with
-             * it in time. A read must fail, because it would see stale data
-             * here. A write succeeds anyway, because it is committed. */
+            /* The leader carried out the request, but our state machine is
+             * still behind the leader's. Fail a read, because it would be
+             * answered from our stale data. A write is committed, so it
+             * succeeds anyway. */
             end_attempt(server, f,
                         is_read(f) ? REQUEST_NOT_LEADER : REQUEST_DONE);
         }
@@ -377,9 +379,8 @@ static void reply(void *self, const struct request_result *result)
     raft_node_status(asked->server->node, &status);
     message[0] = NOTE_ANSWER;
     put_u64(message + 1, asked->id);
-    /* The protocol carries only the values of enum request_outcome up to
-     * REQUEST_STOPPING. All higher values mean that the request had no effect,
-     * so report them as REQUEST_BUSY. */
+    /* Followers ignore a reply whose outcome is above REQUEST_STOPPING. Those
+     * outcomes all mean "no effect", so send REQUEST_BUSY in their place. */
     message[HEADER_BYTES] =
         (uint8_t)(result->outcome <= REQUEST_STOPPING ? result->outcome
                                                       : REQUEST_BUSY);

@@ -21,15 +21,15 @@ struct forwarded_request {
     /* The server that the request was sent to; RAFT_NO_SERVER while it waits to
      * be sent. */
     raft_server_id to;
-    /* When to stop waiting for the leader. At this time the request is sent
-     * again or, if its caller does its own retries, is ended. */
+    /* When to stop waiting for the leader, and either resend the request or
+     * give up on it. */
     uint64_t retry_ns;
-    /* The log index that this follower must apply before it completes the
-     * forwarded read or write. The leader supplies its own last applied index
-     * for this. It is 0 until the leader has replied. */
+    /* The leader's last applied index, from its reply; 0 until then. This
+     * follower applies the log up to here before answering, so that the client
+     * does not read stale data from it. */
     raft_index read_index;
-    /* The result of applying the write on the leader. Used only if
-     * request_params.policy is nonzero. */
+    /* The result of applying the write on the leader. Only replies to raftd's
+     * requests use this format (docs/protocol.md, "Forwarded requests"). */
     struct apply_result applied;
     struct forwarded_request *older, *newer;
 };
@@ -51,14 +51,14 @@ struct forwarded {
 
 struct server;
 
-/* Takes ownership of a request, in order to forward it to the leader. Returns
- * false if the request cannot be forwarded; the caller must then complete it.
+/* Takes ownership of a request and forwards it to the leader. Returns false if
+ * that is impossible; the caller must then complete the request.
  *
- * Requests are sent in order. After a leader change they are sent again, except
- * for writes that may already have taken effect.
+ * Requests are sent in order, and resent after a leader change. A write that
+ * may have taken effect is never resent.
  *
- * If request_params.policy is nonzero, the request is sent at once or fails,
- * and any retry is up to the caller. */
+ * A caller that does its own retries sets request_params.policy
+ * (request_queue.h). Its request is sent once, immediately, or fails. */
 bool forward_submit(struct server *server, struct request *request);
 /* Sends, retries, completes or times out the forwarded requests. Called once
  * per event loop iteration. */

@@ -21,12 +21,13 @@ struct server_hooks {
     /* Runs in each event loop iteration, before the server takes client
      * requests from its queue. */
     void (*before_iteration)(void *self);
-    /* Runs before the event loop proposes this iteration's writes, and so
-     * before any call to the admit_write hook. */
+    /* Runs just before the event loop proposes client writes. Use it to refresh
+     * any state that the program needs for accepting or rejecting those
+     * writes. */
     void (*before_writes)(void *self, uint64_t now_ns);
-    /* Runs after the event loop has proposed client writes. The hook may
-     * propose log entries of its own. For example, raftd ends expired sessions
-     * here. */
+    /* Lets the program propose log entries of its own, after the clients'
+     * writes. For example, a leader can propose an entry that tells all servers
+     * to delete an expired client session. */
     void (*propose_entries)(void *self, uint64_t now_ns);
     /* Runs after server.status has been refreshed. */
     void (*on_status)(void *self);

@@ -19,7 +19,8 @@
 
 #include "net/clock.h"
 
-/* Bytes reserved for the "..." that marks a truncated line. */
+/* Bytes kept free at the end of the line buffer. They must hold the " ..." that
+ * marks a truncated line, and the newline. */
 enum { CUT_BYTES = 8 };
 
 static enum log_level chosen_level = LOG_INFO;

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MIT
  *
- * machine_name.h - stops a program from using another program's data. A program
- * can name its state machine, and the name is stored with the data.
+ * machine_name.h - detects data that was written by a different kind of state
+ * machine. For example, a lock service must not load a key-value store's data
+ * directory.
  *
- * The name is optional (NULL or ""). Names are compared only if both the
- * program and the data have one. net/peer.c uses the same rule between
- * servers. */
+ * Each application may name its state machine, and the name is stored with the
+ * data. The check is skipped if either name is missing (NULL or ""). */
 #ifndef NET_REPLICA_MACHINE_NAME_H
 #define NET_REPLICA_MACHINE_NAME_H
 

@@ -29,9 +29,9 @@ static bool have_we_moved(const struct server *server,
     struct net_peer_stats peer;
 
     for (size_t i = 0; net_peer_at(server->net, i, &peer); i++) {
-        /* The configuration may list a host name for us while we advertise an
-         * IP address, so different strings prove nothing. Report a move only if
-         * connecting to the listed address did not lead back to us. */
+        /* Comparing the two address strings is not enough, because a host name
+         * and an IP address can mean the same server. So also require that
+         * dialing the listed address did not reach this server. */
         if (strcmp(peer.address, self->address) == 0 &&
             peer.responder_id != self->id) {
             return !endpoint_equal(self->address, server->raft_advertise);
@@ -40,9 +40,8 @@ static bool have_we_moved(const struct server *server,
     return false;
 }
 
-/* Returns a member's new address, or NULL if the member is not known to have
- * moved. There are two signs of a move: this server is connected to the member
- * at another address, or a different server responds at the old address. */
+/* Returns a member's new address, or NULL if its address is not known to have
+ * changed. */
 static const char *new_address(const struct server *server,
                                const struct net_peer_stats *peer)
 {
@@ -52,6 +51,8 @@ static const char *new_address(const struct server *server,
     if (peer->connected) {
         return peer->moved_to[0] != '\0' ? peer->moved_to : NULL;
     }
+    /* If a different server answers at the member's old address, use the
+     * address that the member announced when it connected to us. */
     return peer->responder_id != RAFT_NO_SERVER &&
                    peer->responder_id != peer->server_id && hello != NULL &&
                    member_check_address(hello->raft_address) == NULL
@@ -95,9 +96,9 @@ static bool resolve_conflicts(const struct raft_config *config,
 {
     size_t moved, reverted;
 
-    /* Undoing one address change can cause a new conflict. If S1 goes back to
-     * its old address, S2 can no longer move there. So repeat until nothing
-     * changes. */
+    /* Two members must not share an address, so cancel any move to an address
+     * that is taken. Repeat, because cancellations can cascade: if S1 has to
+     * keep its old address, S2 cannot move there. */
     do {
         moved = reverted = 0;
         for (size_t i = 0; i < wanted->member_count; i++) {

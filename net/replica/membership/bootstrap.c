@@ -53,14 +53,14 @@ static void add_member(struct raft_config *config, raft_server_id id,
     snprintf(member->address, sizeof member->address, "%s", address);
 }
 
-/* Creates a cluster whose only member is this server. The configuration omits
- * the server's name, because a server that joins later might run a version too
- * old to decode names. The name is added by a later membership change, if all
- * members support names. */
+/* Creates a cluster whose only member is this server. */
 int bootstrap_alone(struct server *server)
 {
     struct raft_config config = {0};
 
+    /* Leave out this server's name. Future members will receive this log entry,
+     * and older releases cannot decode names. The name is filled in when an
+     * operator changes the membership, if all members support names. */
     add_member(&config, storage_identity(server->storage)->server_id,
                server->raft_advertise);
     return create_cluster(server, &config, true);
@@ -124,11 +124,9 @@ bool bootstrap_is_listed_peer(const struct server *server,
 
 /* ---- Deciding which of the initial servers creates the cluster ----------- */
 
-/* Exactly one of the initial servers must create the cluster. Each server
- * announces its own address to the others, and the server whose address sorts
- * first is chosen. The --peers lists are not used for this, because their order
- * and spelling may differ between servers. If two servers announce the same
- * address, neither creates a cluster. */
+/* Exactly one of the initial servers (--peers) must create the cluster. They
+ * all connect to each other, and the one whose address sorts first creates it.
+ * For the others, this function reports what they are waiting for. */
 void bootstrap_wait_reason(const struct server *server, char *reason,
                            size_t bytes)
 {
@@ -159,6 +157,9 @@ void bootstrap_wait_reason(const struct server *server, char *reason,
              * that peer, because otherwise both servers might create one. */
             older = peer;
         } else if (strcmp(hello->raft_address, first) <= 0) {
+            /* Compare the addresses that the servers announce, because --peers
+             * may be ordered or spelled differently on each server. On a tie,
+             * both servers wait, so neither creates a cluster. */
             first = hello->raft_address;
             bootstrapper = peer;
         }
@@ -231,9 +232,9 @@ void bootstrap_check_peers(struct server *server, char *reason, size_t bytes)
                 server->options->machine_name);
             return;
         }
-        /* Compare --peers lists only with connected peers that have no cluster
-         * yet. Also skip older versions, which send nothing about their list
-         * (initial_count is 0). */
+        /* Next, check that this peer was given the same --peers list as we
+         * were. Skip a peer that is disconnected, already has a cluster, or
+         * sent nothing about its list (older versions do not). */
         if (hello == NULL || hello->cluster_id != 0 ||
             hello->details.initial_count == 0) {
             continue;

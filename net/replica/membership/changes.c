@@ -109,9 +109,9 @@ static bool check_new_quorum(struct server *server)
     struct changes *c = &server->changes;
     char reason[sizeof((struct request_result *)0)->reason];
 
-    /* During joint consensus, every commit needs a majority of C_new (section
-     * 6). Without that majority, the cluster would be stuck, and could not even
-     * undo the change. */
+    /* Start the change only if a majority of C_new is reachable. Joint
+     * consensus needs that majority for every commit (section 6), so the
+     * cluster would otherwise be stuck, unable even to undo the change. */
     if (request_params_of(c->request)->force ||
         target_config_has_quorum(server, reason, sizeof reason)) {
         return true;
@@ -143,8 +143,9 @@ static void submit_to_node(struct server *server)
                       c->wanted.member_count);
     change = c->wanted;
     server_finalize_cluster_id(server);
-    /* Set this flag before calling raft_node_change(), because the change may
-     * finish during that call and changes_on_finished() checks the flag. */
+    /* Mark the change as submitted first, because it may finish inside
+     * raft_node_change(). The completion callback ignores unsubmitted changes,
+     * so the operator would never get an answer. */
     c->submitted = true;
     error = raft_node_change(server->node, &change);
     (void)server_check_step(server, error);
@@ -255,11 +256,12 @@ void changes_poll(struct server *server)
     }
 }
 
-/* Saves the addresses in an "add members" request, so that the network layer
- * can try them when a member is unreachable.
+/* Saves the addresses in an "add members" request, as places to look for
+ * unreachable members.
  *
- * Suppose that all members restart at new addresses, with --join. Each asks to
- * be added again, and its request reveals its new address. */
+ * This helps if all members restart at new addresses, and each asks to be added
+ * again. No leader exists to add them, but the requests tell them where to find
+ * each other. */
 static void add_address_hints(struct server *server,
                               const struct request *request)
 {

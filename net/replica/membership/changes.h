@@ -53,8 +53,9 @@ struct changes {
      * configuration; 0 if any id will do. The change fails if the server
      * reports a different id. */
     raft_server_id expected_ids[RAFT_MAX_VOTERS];
-    /* True for member i until the leader has checked that the member still has
-     * the same id. A server gets a new id when its data directory is wiped. */
+    /* True if the request names existing member i by its address. That server
+     * may have lost its data and restarted with a new id. The leader checks
+     * before starting the change, and then clears the flag. */
     bool maybe_replaced[RAFT_MAX_VOTERS];
     /* A new server may already be running as a single-server cluster. True once
      * the leader has asked all such servers to join our cluster instead. */
@@ -121,9 +122,9 @@ bool target_config_is_replaced(const struct server *server,
  * Servers being added are assumed to be reachable. */
 bool target_config_has_quorum(const struct server *server, char *reason,
                               size_t bytes);
-/* Turns changes.wanted.members[i] into a server to be added: same address, but
- * id not yet known. Used when a member has lost its data directory, and with it
- * its old id. */
+/* Makes the pending membership change replace member `i` with a new server at
+ * the same address. Used when that member has lost its data, and so has
+ * restarted with a new id. */
 void target_config_replace(struct server *server, size_t i);
 
 /* ---- new_members.c --------------------------------------------------------
@@ -152,8 +153,8 @@ bool new_members_is_listed(const struct raft_change *change, raft_server_id id,
 void new_members_discover(struct server *server, uint64_t since_ns);
 
 /* Checks whether the servers being added are ready to join. Each must report
- * its id. One that was started as a single-server cluster is also asked to
- * leave that cluster.
+ * its id. A server can belong to only one cluster, so any that has formed its
+ * own is asked to switch to ours.
  *
  * Never blocks; call it in each event loop iteration until the change is
  * submitted to Raft. On failure, explains why in `reason`. */

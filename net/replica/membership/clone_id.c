@@ -11,9 +11,7 @@
 
 enum { FAMILY_BITS = 16 };
 
-/* Hashes a number. Copies of a cluster recognize each other by the top bits of
- * their ids. Those bits come from a hash, so that the original cluster is not
- * mistaken for a copy. */
+/* Scrambles the bits of a number (a simple hash). */
 static uint64_t mix(uint64_t number)
 {
     return (number ^ number >> 32) * UINT64_C(0x9e3779b97f4a7c15);
@@ -23,6 +21,9 @@ uint64_t clone_id_new(uint64_t family)
 {
     const uint64_t random = random_bits();
 
+    /* `family` may be the original cluster's id, so hash it. Otherwise the
+     * original would share the new id's top bits, and would look like a second
+     * restore of the same data. */
     return random == 0
                ? 0
                : mix(family) >> (64 - FAMILY_BITS) << (64 - FAMILY_BITS) |

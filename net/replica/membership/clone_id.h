@@ -7,16 +7,19 @@
  * clusters. Their ids get the same top 16 bits, so that the mistake can be
  * detected (clones.h).
  *
- * The other bits are random, so that the ids still differ. Clusters with the
- * same id could overwrite each other's log entries. */
+ * The other bits are random, because the two ids must differ. If they were
+ * equal, the clusters could overwrite each other's log entries. */
 #ifndef NET_REPLICA_MEMBERSHIP_CLONE_ID_H
 #define NET_REPLICA_MEMBERSHIP_CLONE_ID_H
 
 #include "raft/snapshot.h"
 
 /* Returns a new id for a restored cluster, or 0 if random numbers are
- * unavailable. `family` identifies the backup or old cluster that supplied the
- * data. Ids made from the same `family` share their top 16 bits. */
+ * unavailable.
+ *
+ * `family` is the old cluster's id, or a hash of the backup. It determines the
+ * id's top 16 bits, so that clusters restored from the same data can recognize
+ * each other. */
 uint64_t clone_id_new(uint64_t family);
 
 /* Returns a number that identifies a backup, for passing to clone_id_new(). It

@@ -11,9 +11,10 @@
 #include "net/replica/membership/clone_id.h"
 #include "net/replica/server.h"
 
-/* Limits on how long a restored server delays clients while it checks that no
- * other server restored the same backup. It asks the others PROBE_ROUNDS times,
- * in case one is still starting. */
+/* If two servers restored the same backup and both served clients, their data
+ * would diverge. So a restored server first asks the others what they restored.
+ * It asks PROBE_ROUNDS times, in case one is still starting, but stops delaying
+ * clients for the repeats after GRACE_MS. */
 enum { PROBE_ROUNDS = 2, GRACE_MS = 3000 };
 
 /* Recognizes a restored cluster by its huge log indexes. To avoid reusing the
@@ -69,9 +70,9 @@ bool clones_should_probe(const struct server *server,
                : hello->cluster_id == ours && clones_switch_interrupted(server);
 }
 
-/* Connects to a server that restored the same backup as we did. The connection
- * tells that server that we exist, so that it can check which of us should
- * serve clients. */
+/* Connects to a server that restored the same backup as we did, so that it
+ * notices us. One of us must stop serving clients, or our data would diverge.
+ */
 static void dial(struct server *server,
                  const struct cluster_clone *cluster_clone)
 {
@@ -118,9 +119,9 @@ void clones_decide(struct clones *clones, const struct cluster_clone *self,
                    const struct cluster_clone *first)
 {
     if (first->cluster_id == 0 && clones->must_yield) {
-        /* We stopped serving clients because we found a duplicate of our
-         * cluster. The duplicate is unreachable now, but may still be accepting
-         * writes, so keep rejecting requests. */
+        /* Earlier, we stopped serving in favor of another cluster restored from
+         * the same backup. We cannot find that cluster now, but it may still be
+         * accepting writes. So keep rejecting requests. */
         return;
     }
     clones->first = *first;
@@ -154,12 +155,14 @@ bool clones_poll(struct server *server, bool may_probe,
     return true;
 }
 
+/* A restored server delays clients while it searches for other servers that
+ * restored the same backup. */
 bool clones_in_grace_period(const struct server *server)
 {
     const struct clones *const clones = &server->clones;
 
-    /* Clients wait while we ask the other servers whether they restored the
-     * same backup as we did. After GRACE_MS, one round of asking is enough. */
+    /* Always finish the first round of the search. Wait for the remaining
+     * rounds only until GRACE_MS has passed. */
     return clones->began_ns != 0 &&
            (clones->probe_count == 0 ||
             (clones->probe_count < PROBE_ROUNDS &&

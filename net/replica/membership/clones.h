@@ -22,22 +22,26 @@ struct server;
 
 /* Restoring one backup on two machines creates two clusters, called clones.
  * Only the clone with the higher rank may serve clients. Ranks are listed from
- * lowest to highest; on a tie, the smaller cluster id wins. */
+ * lowest to highest; on a tie, the smaller cluster id wins.
+ *
+ * A loser that has accepted no writes joins the winner. Any other loser rejects
+ * all requests, because diverged logs cannot be merged. */
 enum clone_rank {
-    /* The cluster holds only the backup's data. Its server can therefore join a
-     * higher-ranked cluster without losing anything. */
+    /* No client has written to this cluster since it was restored from a
+     * backup. Discarding the cluster would lose nothing. */
     CLONE_UNWRITTEN,
-    /* The cluster has accepted new writes, so it cannot merge with another. If
-     * it finds a higher-ranked cluster, it rejects all requests. */
+    /* Clients have written to this cluster since it was restored from a backup.
+     * Discarding the cluster would lose those writes. */
     CLONE_WRITTEN,
-    /* The cluster keeps serving clients even if it has a duplicate. For
-     * example, any cluster with several members has this rank. */
+    /* This cluster has several members, or has no other servers to ask. It
+     * never checks whether its backup was also restored elsewhere, so it always
+     * keeps serving clients. */
     CLONE_ESTABLISHED
 };
 
+/* Describes one cluster that was restored from a backup. */
 struct cluster_clone {
-    /* The id of the cluster that this struct describes; 0 if the struct is
-     * unused. */
+    /* 0 if no cluster was found. */
     uint64_t cluster_id;
     enum clone_rank rank;
     char http[ADDRESS_BYTES];
@@ -50,14 +54,15 @@ struct clones {
     /* When this server began to search for clones; 0 if it is not searching. A
      * clone is another cluster that was restored from the same data as ours. */
     uint64_t began_ns;
-    /* How many times we have asked all known servers about their clusters, in
-     * order to find duplicates of ours. */
+    /* How many times we have asked all known servers whether they restored the
+     * same backup as we did. */
     unsigned probe_count;
-    /* The duplicate of our cluster that we have found. If there are several,
-     * this is the one that clone_outranks() prefers. */
+    /* Another cluster that was restored from the same backup as ours. If we
+     * found several, this is the one that ranks first (enum clone_rank). */
     struct cluster_clone first;
-    /* The id of the duplicate cluster that we last announced ourselves to. Kept
-     * so that we do not connect to it again. */
+    /* When we find another cluster restored from our backup, we connect to it
+     * so that it notices us too. This is that cluster's id, kept so that we
+     * connect only once. */
     uint64_t notified_cluster;
     /* True if this server must reject client requests. One backup was restored
      * as two clusters, and the other cluster was chosen to serve. */
@@ -69,20 +74,23 @@ struct clones {
  * --force-new-cluster. */
 bool clones_is_restored(const struct server *server);
 
-/* Records the progress of the caller's search for duplicates of our cluster.
- * Returns true if the search should continue. Called once per event loop
- * iteration.
+/* Decides whether this server must stop serving because its backup was also
+ * restored elsewhere. The caller searches for such clusters, and reports here
+ * in each event loop iteration. Returns true if the caller should keep
+ * searching.
  *
- * - `may_probe`: true while the caller is able to search.
- * - `first`: the duplicate found; if several, the one that clone_outranks()
- *   prefers.
- * - `probe_count`: how many times all known servers have been queried. */
+ * - `may_probe`: false if the caller's search thread has ended or failed to
+ *   start.
+ * - `first`: the highest-ranked cluster found (enum clone_rank).
+ * - `probe_count`: how many times the caller has asked all known servers. */
 bool clones_poll(struct server *server, bool may_probe,
                  const struct cluster_clone *first, unsigned probe_count);
 
 /* Returns "written" if our cluster has accepted a write since it was restored
- * from a backup, and "unwritten" if not. Returns NULL if this server is not
- * looking for duplicates of its cluster. */
+ * from a backup, or else "unwritten". If the backup was restored twice, a
+ * "written" cluster is preferred, so that its writes survive.
+ *
+ * Returns NULL unless we are checking for such a second restore. */
 const char *clones_rank_text(const struct server *server);
 
 /* Returns true if this server is halfway through moving to another cluster, for
@@ -90,16 +98,18 @@ const char *clones_rank_text(const struct server *server);
  * new cluster's configuration. */
 bool clones_switch_interrupted(const struct server *server);
 
-/* Decides which of two clusters restored from the same backup may serve
- * clients: ours (`self`) or the other (`first`). Sets clones->must_yield if the
- * other is chosen. */
+/* Sets clones->must_yield if our cluster (`self`) must stop serving clients.
+ * `first` is the highest-ranked other cluster restored from the same backup. If
+ * both kept serving, their data would diverge. */
 void clones_decide(struct clones *clones, const struct cluster_clone *self,
                    const struct cluster_clone *first);
 
-/* Returns true if we should ask a newly connected peer to describe its cluster.
- * There are two cases:
- * - The peer's cluster may be a duplicate of ours, judging by the cluster id.
- * - We began to join the peer's cluster, but were interrupted. */
+/* Returns true if we should contact a newly connected peer over HTTP. There are
+ * two reasons to do so:
+ * - Its cluster id suggests that it restored the same backup as we did
+ *   (clone_id.h). Only one of us may then serve clients.
+ * - We were interrupted while joining its cluster, and may have to ask
+ *   again. */
 bool clones_should_probe(const struct server *server,
                          const struct net_hello *hello);
 
@@ -114,8 +124,9 @@ bool clones_in_grace_period(const struct server *server);
  * restored as two clusters, and the other cluster was chosen to serve. */
 bool clones_must_yield(const struct server *server, char *reason, size_t bytes);
 
-/* Given two clusters restored from the same data, returns true if `one` should
- * keep serving rather than `other`. */
+/* Two clusters restored from the same data would diverge if both served
+ * clients. Returns true if `one` should be the one to serve, rather than
+ * `other`. */
 bool clone_outranks(const struct cluster_clone *one,
                     const struct cluster_clone *other);
 
