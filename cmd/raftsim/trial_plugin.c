@@ -19,22 +19,28 @@
 
 typedef unsigned long long ull;
 
-/* Besides one copy of the user's state machine per server, there are three
- * reference copies. They apply each write before any server does.
- *
- * COPY_FIRST and COPY_SECOND are treated alike, so if they disagree, apply() is
- * not deterministic. COPY_READ is also read after each entry. If it alone
- * disagrees, reading modifies the state. */
-enum { COPY_FIRST = CLUSTER_MAX_SERVERS, COPY_SECOND, COPY_READ, COPY_COUNT };
+/* Each server has its own copy of the user's state machine. These three extra
+ * copies apply each write before any server does. */
+enum {
+    /* This copy's results from apply() are taken as the correct ones. */
+    COPY_FIRST = CLUSTER_MAX_SERVERS,
+    /* This copy repeats the same writes, to check that apply() is
+     * deterministic. */
+    COPY_SECOND,
+    /* This copy is also queried after each entry, to check that queries do not
+     * change later results. */
+    COPY_READ,
+    COPY_COUNT
+};
 /* The user's three callbacks whose output is compared between servers: apply(),
  * read() and wrong(). The last of these checks the user's invariants. */
 enum { OUTPUT_APPLY, OUTPUT_READ, OUTPUT_WRONG, OUTPUT_COUNT };
 
 struct output {
     uint64_t hash;
-    /* The start of a text from the user's code, for display in messages. Those
-     * messages can appear in scenario files, where `#` and `;` are special.
-     * These two and all unprintable characters are escaped. */
+    /* The first few characters that the user's callback produced, for error
+     * messages. Unprintable characters are escaped. So are `#` and `;`, which
+     * are special in scenario files. */
     char text[72];
 };
 
@@ -43,15 +49,15 @@ struct bytes {
     size_t count;
 };
 
-/* The test data for one log index: the write to apply, and the results that
- * every server must then get. Also holds the snapshot taken at this index, if
- * any. */
+/* Everything that the test remembers about one log entry. */
 struct step {
     uint64_t random;
     /* The encoded write, or empty if this log entry is not a client write. */
     struct bytes command;
+    /* What each of the user's callbacks returned the first time that it ran for
+     * this entry. Every server must get the same output. */
     struct output output[OUTPUT_COUNT];
-    struct bytes snapshot;
+    struct bytes snapshot; /* the snapshot taken at this entry, if any */
 };
 
 struct plugin_state {
@@ -66,13 +72,13 @@ struct plugin_state {
         uint8_t
             command_buffer[MACHINE_COMMAND_HEADER_BYTES + TRIAL_WRITE_BYTES];
     } copies[COPY_COUNT];
-    /* Each log entry's write and expected results. Entry i is steps[i - 1]. */
+    /* One element per log entry. Entry i is steps[i - 1]. */
     struct step *steps;
     size_t step_count, step_capacity;
     uint64_t time_us;
-    /* A snapshot that is waiting to be serialized, or NULL. A faulty snapshot
-     * may share memory with the live state. Serializing as late as possible
-     * gives later writes a chance to expose that bug. */
+    /* A snapshot that has been taken but not yet serialized, or NULL. We
+     * serialize it as late as possible, to test that the user's code really
+     * froze the state. If it did not, later writes show up in the snapshot. */
     void *held;
     raft_index held_index;
     /* A copy of the user's state struct, used to check that a read-only
@@ -83,8 +89,8 @@ struct plugin_state {
 };
 
 static const struct trial *current_trial;
-/* The first result of rand() after srand(1). We use it to detect whether the
- * user's apply() calls rand(), which would make the servers diverge. */
+/* The number that rand() returns right after srand(1). If we get another number
+ * after srand(1), the user's code has called rand() in between. */
 static int first_rand;
 
 static uint64_t hash_of(uint64_t seed, const void *bytes, size_t count)
@@ -182,10 +188,11 @@ static void close_copy(struct plugin_state *plugin_state, size_t copy_index)
     plugin_state->copies[copy_index] = (struct copy){0};
 }
 
-/* Prepares to call a user callback that must not modify the state, and returns
- * the user's state struct. `function` names the callback in error messages. If
- * `check_unchanged` is true, saves a copy of the struct for
- * end_read_only_call() to compare. */
+/* Returns a state machine's state, to be passed to a read-only callback.
+ * `function` names that callback in error messages.
+ *
+ * With `check_unchanged`, also saves the state's bytes, so that
+ * end_read_only_call() can detect a change. */
 static const void *begin_read_only_call(struct plugin_state *plugin_state,
                                         size_t copy_index, const char *function,
                                         bool check_unchanged)
@@ -329,18 +336,17 @@ static void apply(struct plugin_state *plugin_state, size_t copy_index,
     struct server_reply reply = {0};
 
     memcpy(command_buffer, command->at, command->count);
-    /* The user's apply() must not call rand(), or servers would diverge. To
-     * detect a call, reseed now, and check afterwards that rand() still returns
-     * its first number. */
+    /* The user's apply() must not call rand(), or servers would diverge. Seed
+     * the generator so that we know its next number. If that number is gone
+     * afterwards, apply() has taken it. */
     srand(1); /* NOLINT */
     plugin_state->running_callback = "apply()";
     (void)machine->apply(machine->self, index, &entry, &out, &applied, &reply);
     check_guard(plugin_state, guarded_answer, REPLICA_ANSWER_BYTES,
                 "REPLICA_ANSWER_BYTES");
     plugin_state->running_callback = NULL;
-    /* Overwrite the buffer that held the write, to detect an apply() that has
-     * kept a pointer into it. Each copy of the state machine gets different
-     * garbage, so such a bug makes the copies disagree. */
+    /* The user's apply() must not keep a pointer to its input. To expose that
+     * bug, overwrite the input with garbage that differs on each server. */
     memset(command_buffer, 'A' + (int)copy_index, command->count - 1);
     if (rand() != first_rand) { /* NOLINT */
         checker_fail(plugin_state->checker, "rand() in apply()",
@@ -353,10 +359,10 @@ static void apply(struct plugin_state *plugin_state, size_t copy_index,
                    output_of(reply.bytes, reply.byte_count));
 }
 
-/* Appends the test data for the next log entry to plugin_state->steps.
+/* Generates the write for the next log entry from the seed `random`, and
+ * appends it to plugin_state->steps. The write gets the timestamp `time_us`.
  *
- * If `random` is 0, the entry has no write, like a no-op. Otherwise a write is
- * generated from that seed, with the timestamp `time_us`. */
+ * For an entry that has no write, such as a no-op, pass 0 as `random`. */
 static void add_step_at(struct plugin_state *plugin_state, uint64_t random,
                         uint64_t time_us)
 {
@@ -393,9 +399,8 @@ static void add_step_at(struct plugin_state *plugin_state, uint64_t random,
     }
 }
 
-/* Creates the test data for the next log index. Each write carries a timestamp,
- * which serves as the state machine's clock. Time advances by a random amount
- * between writes, always less than five minutes. */
+/* Like add_step_at(), but chooses the write's timestamp: a random, short time
+ * after the previous write's. */
 static void add_step(struct plugin_state *plugin_state, uint64_t random)
 {
     if (random != 0) {
@@ -412,9 +417,9 @@ static void on_applied(struct cluster_server *server, raft_index index,
     const bool is_new = index > plugin_state->step_count;
     const bool is_write = raft_is_command(entry->type);
 
-    /* The first time that any server applies this index, generate a write with
-     * the user's write() callback. It replaces the entry's key-value command,
-     * which the user's state machine would not understand. */
+    /* The simulator's clients send only key-value commands, which the user's
+     * state machine would not understand. So when an entry is first applied,
+     * generate one of the user's own writes to stand in for it. */
     while (index > plugin_state->step_count) {
         add_step(plugin_state,
                  is_write ? hash_of(server->cluster->settings.seed << 20,
@@ -494,9 +499,9 @@ static void on_saved(struct cluster_server *server, raft_index index)
 
     plugin_state->held = copy->machine.hold(copy->machine.self);
     plugin_state->held_index = index;
-    /* Check that taking the snapshot left the state unchanged. Skip the check
-     * if the user supplies a hold() callback. It may take a copy-on-write
-     * snapshot, which changes reference counts in the state. */
+    /* Check that taking the snapshot left the state unchanged. Skip this if the
+     * user wrote their own snapshot function, hold(). A copy-on-write hold()
+     * has to update reference counts in the state. */
     end_read_only_call(plugin_state, user_state,
                        current_trial->machine->hold == NULL);
     if (plugin_state->held == NULL) {
@@ -598,11 +603,10 @@ struct machine_plugin *trial_plugin_init(const struct trial *trial)
 
 enum { MINUTE = 60, HOUR = 60 * MINUTE, DAY = 24 * HOUR };
 
-/* The test writes have timestamps in the past. Given one write's age in
- * seconds, returns the next smaller age to use.
+/* Counts down through round durations: whole days, then hours, minutes and
+ * seconds. Returns the one that follows `age`, in seconds.
  *
- * Ages are whole days, hours, minutes or seconds, because state machines
- * usually expire data after such round periods. */
+ * These are the ages at which a state machine is likely to expire old data. */
 static int next_age(int age)
 {
     if (age > 2 * DAY) {
@@ -642,12 +646,10 @@ struct trial_hashes trial_plugin_run_standalone(time_t last_write)
         plugin_state_of(&(struct cluster){.checker = checker_create()});
     uint64_t hash = 0;
 
-    /* Backdate the writes by many different amounts, to expose any use of the
-     * real clock.
-     *
-     * Suppose that data expires after 5 minutes by the real clock. One write is
-     * dated 5 minutes before the time `last_write`. A run before that time
-     * keeps the write, but a later run expires it, so their hashes differ. */
+    /* Catch a state machine that uses the real clock to expire old data. We do
+     * not know how long it keeps data, so send writes of many different ages.
+     * Some of them will then expire between this call and the next, and change
+     * the results. */
     for (int age = 366 * DAY; age >= 0; age = next_age(age)) {
         const int64_t second = last_write > age ? last_write - age : 0;
 

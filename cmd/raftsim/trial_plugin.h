@@ -28,14 +28,14 @@ struct trial_hashes {
 };
 
 /* Applies a fixed series of writes to the user's state machine, without a
- * cluster, and returns hashes of the outcome. The writes' timestamps go from a
- * year before `last_write` up to `last_write`.
+ * cluster, and returns hashes of the outcome. The writes' timestamps span the
+ * year that ends at `last_write`.
+ *
+ * For a correct state machine, the hashes do not depend on when this function
+ * is called.
  *
  * Make each call in a new child process, because the function leaks memory and
- * changes the time zone.
- *
- * Two calls with the same argument should return the same hashes, even if the
- * real clock passes `last_write` in between. */
+ * changes the time zone. */
 struct trial_hashes trial_plugin_run_standalone(time_t last_write);
 
 #endif

@@ -3,10 +3,8 @@
  * replay.c - merges the traces of real servers (raftd --trace) into one
  * sequence of events.
  *
- * Events are ordered by timestamp, but the servers' clocks may disagree. A
- * message could then seem to arrive before it was sent. To prevent that, each
- * arrival waits until the sender's trace has been replayed past the sending
- * time. */
+ * Events are ordered by timestamp, with one exception. A message is always sent
+ * before it is received, even if the servers' clocks suggest otherwise. */
 #include "cmd/raftsim/replay/replay.h"
 
 #include <stdio.h>
@@ -15,9 +13,9 @@
 #include "cmd/raftsim/cluster/sim_memory.h"
 
 #define NEVER UINT64_MAX
-/* Marks a message that seems to arrive before it was sent, because clocks
- * disagree. This bit makes the arrival's timestamp huge, so the send is
- * replayed first. */
+/* A flag in the top bit of an event's timestamp. It marks the arrival of a
+ * message whose sending has not been replayed yet. Marked events sort after all
+ * others. */
 #define WAITS_FOR_SENDER (1ull << 63)
 
 /* The earliest event in one server's trace that has not been replayed yet. */
@@ -64,15 +62,17 @@ static size_t choose_next_server(const struct replay *replay,
     for (size_t s = 0; s < replay->server_count; s++) {
         uint64_t us = next[s].time_us + next[s].clock_lag_us;
 
-        /* Clocks differ, so a message can seem to arrive before it was sent.
-         * Give such an arrival a huge timestamp, so that the send is replayed
-         * first. If only such arrivals remain, one is still chosen. */
+        /* If this event receives a message, the sender must have sent it first.
+         * Until the replay has reached that send, sort the event last by making
+         * its timestamp huge. */
         for (size_t from = 0; from < replay->server_count; from++) {
             us |= replay->servers[from].id == next[s].from &&
                           next[from].time_us <= next[s].sent_us
                       ? WAITS_FOR_SENDER
                       : 0;
         }
+        /* An event that waits for its sender can still be picked, if all the
+         * others wait too. The replay therefore never gets stuck. */
         if (next[s].time_us != NEVER && us < *time_us) {
             first = s;
             *time_us = us;
@@ -100,14 +100,16 @@ static void merge_traces(struct replay *replay)
         if (time_us == NEVER) {
             return;
         }
-        /* choose_next_server() may have set the timestamp's top bit to postpone
-         * this event. Clear the bit to get the real time. */
+        /* The top bit is a flag that only served to sort the events. Clear it
+         * to get the real time. */
         time_us &= ~WAITS_FOR_SENDER;
         /* The servers' clocks differ, so this event's timestamp can be earlier
          * than the previous event's. Never let the replay's time go
          * backward. */
         now_us = time_us > now_us ? time_us : now_us;
-        /* Remember how far this server's clock lags behind the replay's. */
+        /* If this server's clock is slow, its timestamp is earlier than now_us,
+         * the latest time replayed so far. Save the difference, to correct the
+         * server's later timestamps. */
         next[s].clock_lag_us = now_us - next[s].time_us;
         (void)traced_server_next(t);
         replay->order = sim_grow(replay->order, ++replay->position, &capacity,
@@ -119,9 +121,9 @@ static void merge_traces(struct replay *replay)
                             before.current_term != after.current_term};
         replay->passed[s]++;
         peek_next_event(&next[s], t);
-        /* The replay invents a shutdown at the end of each server's trace. Make
-         * the replay end at the last real event, or it would always finish with
-         * all servers down. */
+        /* A server's last event is always its shutdown, which we assume when
+         * its trace runs out. Leave the trailing shutdowns out of the count, so
+         * that the replay does not end with every server down. */
         if (next[s].time_us != NEVER) {
             replay->event_count = replay->position;
         }

@@ -27,10 +27,9 @@ struct trace_position {
     size_t part;
     size_t offset; /* The byte offset of the next record in its trace file. */
     size_t block_count;
-    /* The server's serialized Raft state at this point of the trace, if it was
-     * saved. The bytes are split into blocks, so that saved states can share
-     * identical blocks. Each element is a block's id in
-     * traced_server.images. */
+    /* The server's Raft state at this position, if it was saved, as a list of
+     * block ids. The blocks' bytes are kept in the table traced_server.images,
+     * which stores identical blocks only once. */
     uint32_t *blocks;
 };
 

@@ -263,8 +263,8 @@ void player_on_read_answered(void *self, size_t server_index,
                               issued->index);
     }
     if (read->read_id != answer->read_id) {
-        /* The server has since received a newer client read. Only the newest
-         * read's result is reported. */
+        /* This answer is for an older read. We report only the result of each
+         * server's latest read. */
         return;
     }
     if (answer->confirmed) {

@@ -54,10 +54,9 @@ static bool is_vote(const struct raft_message *message)
            message->type == RAFT_REQUEST_VOTE_RESULT;
 }
 
-/* Returns true if the message is between the candidate and one of its voters,
- * in either direction. The scenario chooses these voters, as in `elect S1
- * votes=S2`. With `others` set, looks for messages between the candidate and
- * any other server instead. */
+/* Returns true if the message is between the candidate and a server in
+ * election->voters, in either direction. If `others` is true, that server must
+ * instead be outside election->voters. */
 static bool is_between_candidate_and_voter(const struct election *election,
                                            const struct raft_message *message,
                                            bool others)

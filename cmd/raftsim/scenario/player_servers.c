@@ -43,12 +43,14 @@ static struct sim_torn_write torn_half(const struct sim_disk *disk)
     return torn;
 }
 
-/* Parses the optional argument of the scenario command `crash`, which says what
- * survives on disk (see docs/scenarios.md).
+/* Parses the optional argument of the scenario command `crash`. The argument
+ * says what is left on the server's disk:
  *
- *   torn        sets *half: the last write stops halfway
- *   torn=W,E,H  stores the three counts in *torn
- *   lost=N      stores N in torn->lost */
+ * - `torn` sets *half. The last pending write stops halfway.
+ * - `torn=W,E,H` fills in *torn. The oldest W pending writes survive. So do E
+ *   log entries of the next write, and H later writes of the term and vote.
+ * - `lost=N` sets torn->lost. The last N log entries vanish, although they were
+ *   already on disk. */
 static enum player_result parse_torn_write(struct player *player, bool *half,
                                            struct sim_torn_write *torn)
 {

@@ -138,8 +138,8 @@ static void share_rows(struct panels *panels)
         size_t wanted = rounds[i].up_to;
 
         if (panel == WHY && wanted < panels->first_rule) {
-            /* The WHY panel explains Raft rules. Ask for enough rows that its
-             * first explanation is not cut off. */
+            /* The WHY panel explains Raft rules. Make it tall enough to show
+             * its first explanation in full. */
             wanted = panels->first_rule;
         }
         wanted = wanted < rows ? wanted : rows;

@@ -89,15 +89,15 @@ void layout_draw_all_rules(struct canvas *canvas,
 /* Categories of Raft rules, from most to least interesting to a student. A
  * small screen explains only the most interesting rules. */
 enum interest {
-    /* The Raft rule keeps the cluster safe by rejecting something, such as a
+    /* Rules that keep the cluster safe by rejecting something, such as a
      * message with a stale term. */
     KEEPS_SAFE,
-    /* The Raft rule makes a decision: it grants a vote, elects a leader,
-     * commits an entry or allows a read. */
+    /* Rules that make a decision, such as granting a vote or committing an
+     * entry. */
     DECIDES,
-    OTHER, /* a Raft rule that fits no other category */
-    /* Servers follow the Raft rule all the time, as when they choose a random
-     * election timeout. */
+    OTHER, /* rules that fit no other category */
+    /* Rules that apply so often that they are of little interest, such as
+     * choosing a random election timeout. */
     ROUTINE,
     INTEREST_COUNT
 };

@@ -28,11 +28,8 @@ static struct cluster_state state_at(const struct recording *recording,
                          : recording->events[position - 1].after;
 }
 
-/* Moves to scenario command number `position`, and summarizes for the UI what
- * happened during that command.
- *
- * recording->sim_events logs the details, such as each message sent. The
- * summary skips the first `already_shown` items of that log. */
+/* Moves to scenario command number `position`, and summarizes its effects for
+ * the UI. */
 static void set_position(struct timeline *timeline, size_t position,
                          size_t already_shown)
 {
@@ -48,6 +45,8 @@ static void set_position(struct timeline *timeline, size_t position,
     timeline->violated = timeline->core_aborted = false;
     if (position > 0 && position <= recording->event_count) {
         timeline->part = recording->events[position - 1];
+        /* A `run` command can be extended while it is on display. Leave out the
+         * effects that the user has already seen. */
         if (already_shown > timeline->part.first) {
             timeline->part.count -= already_shown - timeline->part.first;
             timeline->part.first = already_shown;

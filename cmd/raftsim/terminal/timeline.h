@@ -46,13 +46,13 @@ struct timeline {
     struct cluster_state before;
     struct cluster_state now;
     struct event_summary event_summary;
-    /* The simulated activity to display, normally all that the current scenario
-     * command caused. After timeline_advance(), this covers only the ticks that
-     * were just added. */
+    /* The effects to display for the current scenario command, such as messages
+     * sent. If timeline_advance() has just run the cluster further, only the
+     * new effects are included. */
     struct recording_event part;
-    /* The number of allocations to keep in recording->arena when the user steps
-     * through the scenario. Later allocations hold only display data, and are
-     * freed at each step. */
+    /* The first `kept_blocks` allocations in recording->arena hold the recorded
+     * run. The rest hold temporary display data, and are freed whenever the
+     * user moves to another event. */
     size_t kept_blocks;
 };
 
@@ -72,11 +72,11 @@ void timeline_close(struct timeline *timeline);
  * timeline->last_position. */
 void timeline_seek(struct timeline *timeline, size_t position);
 
-/* Plays the commands that scenario_extend() has just appended to the scenario,
- * and goes to the last one.
+/* Brings the timeline up to date after scenario_extend(). Plays the scenario's
+ * new commands, and goes to the last one.
  *
- * If scenario_extend() also added time to the previous `run` command, pass the
- * added time as `ticks`. Otherwise pass 0. */
+ * Pass the `ticks` value that scenario_extend() reported. The cluster runs for
+ * that many ticks before the new commands. */
 void timeline_extend(struct timeline *timeline, uint64_t ticks);
 
 /* Runs the cluster for `ticks` more ticks after the end of the scenario.
@@ -104,9 +104,10 @@ char *timeline_event_text(const struct timeline *timeline, size_t position,
 const char *timeline_title(const struct timeline *timeline);
 const char *timeline_mark(const struct timeline *timeline);
 
-/* Returns how many bytes of the scenario's text lead to the state on display.
- * This includes the current command and its commentary, unless that command
- * failed (for example, a false `expect`). */
+/* Returns the byte offset in the scenario's text at which the current command
+ * and its commentary end. If that command failed, returns the offset at which
+ * the preceding text ends. Callers cut the text there to continue the scenario
+ * differently. */
 size_t timeline_source_length(const struct timeline *timeline);
 
 /* Returns true if a section heading (a `mark` line) follows event number

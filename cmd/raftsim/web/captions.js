@@ -1,5 +1,5 @@
 // captions.js - describes scenario commands (scenario/verbs.h) and messages in plain English. The
-// page shows a command's caption if the command caused no news, such as an election.
+// page shows these captions when it has nothing more important to report.
 
 // This table translates the message names used in scenarios into English.
 const MESSAGE_NAMES = {

@@ -82,8 +82,8 @@ class Simulator {
 
   // Advances simulated time by one tick, and returns the new cluster state.
   //
-  // Pass the scenario's text with that tick added: if it ended in `run 5 delay=2`, it now ends in
-  // `run 6 delay=2`. The text is remembered, so that play() need not simulate it again.
+  // `text` must be the scenario that leads to the new state, so `run 5 delay=2` becomes
+  // `run 6 delay=2`. If play() is later given the same text, it has nothing to do.
   goOn(text) {
     this.text = text;
     return this.read('go_on', 1, LATEST);

@@ -1,8 +1,7 @@
 // figure.js - the web UI's "Figure 2" tab, which lists the rules of Raft. Each rule links to its
 // source code, to a scenario that demonstrates it, and to a student exercise.
 
-// The Raft rules, by name. For example, "Fig2:AE.3" names step 3 of AppendEntries in Figure 2.
-const rules = new Map();
+const rules = new Map(); // by name: "Fig2:AE.3" is step 3 of AppendEntries in Figure 2
 
 const countLines = (text) => text.split('\n').length - 1;
 
@@ -51,8 +50,8 @@ function labOf(sites) {
 // a rule many times: the suffix /2 selects the second use instead of the first.
 function readRule(word, says, functions) {
   const [name, story, nth = 1] = word.split(/[=/]/);
-  // A "-" after the name, as in "Fig2:RV.2-", means that the scenario should show the rule's
-  // condition being false. For RV.2, that is a refused vote.
+  // In rules.txt, a rule's name may end in "-", as in "Fig2:RV.2-". That asks for an example in
+  // which the rule's condition is false, such as a refused vote.
   const place = name.replace('-', ''), sites = sitesOf(place, functions);
   const [, text] = says.get(place), tag = place.replace(/.*:/, '').replace('.', '_').toUpperCase();
   const rule = {place, tag, story, nth, isTaken: place === name, says: text, sites, lab: labOf(sites),
@@ -81,7 +80,7 @@ function readRules() {
   }
 }
 
-// ---- Rendering --------------------------------------------------------------
+/* ---- Rendering ----------------------------------------------------------- */
 
 const scenarioButton = (rule, text) => (rule.story
   ? [element('button', {class: 'link', title: titleOf(rule.story), click: () => playRule(rule)}, text)] : []);

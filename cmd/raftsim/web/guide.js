@@ -1,9 +1,7 @@
 // guide.js - the introductory tutorial. It is a list of goals, such as electing a leader, that the
 // user may reach in any way.
 
-// Some tutorial goals depend on earlier events, such as the crash of a leader. They record those
-// events here.
-const seen = {};
+const seen = {}; // past events that some goals depend on, such as the crash of a leader
 const leaders = () => view.servers.filter(({role}) => role === 'leader');
 
 // The tutorial's goals. Each is [title, instructions, explanation to show afterwards,
@@ -56,8 +54,8 @@ function lookAtGoals() {
     (goal) => (goal === goals[5] ? [element('button', {class: 'link', click: chooseRule}, 'Take a rule away')] : [])));
 }
 
-// Draws a list of tutorial goals. The next goal to reach is shown with its
-// instructions. The goal before it is shown with an explanation of what happened.
+// Draws the tutorial's list of goals. The user sees instructions for the next goal, and an
+// explanation of the goal just completed.
 function drawGoals(list, isReached, more = () => []) {
   const next = list.findIndex((goal, i) => !isReached(goal, i)), last = (next < 0 ? list.length : next) - 1;
   return list.map((goal, i) => {

@@ -39,15 +39,15 @@ const lab = {
   said: '', // The sentence that tells the user the outcome of the latest write.
 };
 
-// ---- Functions that poll the servers ----------------------------------------
+/* ---- Polling ------------------------------------------------------------- */
 
 // This function converts a server's response to GET /lab into the form that the page draws.
 function readServer(member, i, members, seen) {
   const old = lab.servers.find(({key}) => key === member.id) || {log: [], first: 1, events: []};
   const same = {id: i + 1, key: member.id, name: member.name || member.raft, http: member.http || old.http, raft: member.raft};
   const broken = {disk_ms: 0, paused: false, ...seen, cut: (seen?.cut || []).filter((key) => members.some(({id}) => id === key))};
-  // If the server did not respond, show its last known state. It may have crashed, so leave out the
-  // log entries that had not reached its disk.
+  // The server may not have responded. In that case, assume that it has crashed. Show its last
+  // known state, without the log entries that were only in memory.
   if (!seen?.server) {
     return {...old, ...same, ...broken, role: seen?.paused ? 'paused' : 'down', peers: undefined, timer: undefined,
       log: old.log.slice(0, Math.max(0, old.durable - old.first + 1))};
@@ -78,7 +78,7 @@ async function askLab(members) {
 const leadersOf = (servers) => servers.filter(({role}) => role === 'leader').sort((a, b) => b.term - a.term);
 const newestLeader = () => leadersOf(lab.servers)[0];
 
-// ---- Functions that move the page to another server -------------------------
+/* ---- Server failover ----------------------------------------------------- */
 
 // This function returns the URL of this web UI on another server. The URL carries the recent events
 // and the tutorial progress, so that the new page can continue with them.
@@ -92,8 +92,8 @@ function addressAt(http) {
 let [, , brought] = location.hash.split('&');
 if (brought) history.replaceState(null, '', location.hash.split('&').slice(0, 2).join('&'));
 
-// When the server that hosts this page dies, the page reopens itself on another server. It passes
-// its recent events and tutorial progress in the URL. This function restores them.
+// Restores the user's tutorial progress and the event list from the URL. They are there if the
+// browser was redirected to this server because another server stopped responding.
 function recall(members) {
   try {
     const {events, client, ...all} = JSON.parse(decodeURIComponent(brought));
@@ -106,21 +106,21 @@ function recall(members) {
   brought = undefined;
 }
 
-// ---- The event list ----------------------------------------------------------
+/* ---- The event list ------------------------------------------------------ */
 
 const happened = (sentence, time = Date.now()) => lab.events.set(`${time} ${sentence}`, [time, sentence]);
 const newestFirst = () => [...lab.events.values()].reverse().sort(([a], [b]) => b - a);
 
-// ---- Functions that show past states ----------------------------------------
+/* ---- Past states --------------------------------------------------------- */
 
-// An old and a new leader may coexist too briefly for the page's polling to notice. This function
-// reconstructs that moment from the times at which one won and the other stepped down. It returns
-// [[time, servers]], or [] if nothing was missed.
+// An old and a new leader may coexist so briefly that no poll sees both. Reconstructs the cluster's
+// state during that overlap, from the servers' event times. Returns [[time, servers]], or [] if
+// nothing was missed.
 function missedState() {
   const timeOf = (server, what) => (server?.events.findLast(([, said]) => said.includes(what))?.[0] || 0) / 1000;
   const won = timeOf(newestLeader(), ' leads term '), goneAt = (server) => timeOf(server, ' steps down');
-  // Find a former leader that stepped down only after the new leader won. The test `!server.peers`
-  // means that the server is not leading now.
+  // Two leaders coexisted if the old one stepped down only after the new one was elected. Look for
+  // that old leader. (Only a current leader has `peers`.)
   const late = lab.servers.find((server) => won && !server.peers && goneAt(server) > won);
   if (!late || lab.film.some(([time, servers]) => time > won && leadersOf(servers).length > 1)) return [];
   const old = lab.film.map(([, servers]) => servers.find(({key, peers}) => key === late.key && peers)).findLast(Boolean);
@@ -149,7 +149,7 @@ function drawPast() {
 byId('lab-time').addEventListener('input', ({target: {value, max}}) => show(value === max ? undefined : lab.film[value]));
 byId('lab-now').addEventListener('click', () => show());
 
-// ---- Checks of Raft's safety properties (Figure 3) --------------------------
+/* ---- Safety checks (Figure 3) -------------------------------------------- */
 
 // This function lists the indexes of a server's log entries, except those covered by its snapshot.
 const indexesOf = ({log, first}) => log.flatMap(([, mark], i) => (mark === 's' ? [] : first + i));
@@ -160,9 +160,9 @@ const areSame = (a, b) => a && b && a[0] === b[0] && a[2] === b[2];
 function checkFigure3(servers, before) {
   const {leaders, applied, broken} = lab.seen, leader = newestLeader();
   const check = (name, holds, problem) => { if (!holds) broken[name] ??= problem; };
-  // Check Leader Completeness: a leader must have every entry that was committed in its term or
-  // earlier. An entry counts as committed in term T if we saw it applied on a server whose current
-  // term was T.
+  // Leader Completeness: the leader must have every committed entry that we know of. We know that
+  // an entry is committed once a server has applied it. Skip entries applied in a term after the
+  // leader's, because a deposed leader may lack those.
   const missing = leader && Object.keys(applied).find((index) => index >= startOf(leader) && applied[index][3] <= leader.term &&
     !areSame(applied[index], entryAt(leader, index)));
   check('complete', !missing || missing !== lab.seen.missing, `${leader?.name} leads term ${leader?.term} but lacks committed entry ${missing}`);
@@ -186,8 +186,8 @@ function checkFigure3(servers, before) {
       check('machine', areSame(applied[index], entryAt(server, index)), `${name} applied a different entry at index ${index} than another server did`);
     }
   }
-  // Each server reports only the end of its log. Once no server reports an entry any more, our copy
-  // in `applied` has nothing to be compared with, so delete it.
+  // `applied` remembers each applied entry, to check that all servers apply the same one. Servers
+  // report only their latest entries, so forget the older ones.
   const oldest = Math.min(...servers.map(startOf));
   Object.keys(applied).filter((index) => index < oldest).forEach((index) => delete applied[index]);
   // Log Matching: if two logs have an entry with the same index and term, all earlier entries must
@@ -218,7 +218,7 @@ const drawFigure3 = ({broken, says}) => Object.entries({election: 'Election Safe
   element('li', {class: broken[name] ? 'problem' : says[name] ? 'holds' : ''},
     element('b', {}, title), `: ${broken[name] || says[name] || 'not checked yet'}`));
 
-// ---- The user's actions ------------------------------------------------------
+/* ---- The user's actions -------------------------------------------------- */
 
 async function setFaults({key, name}, {cut, disk_ms, paused, crash}) {
   lab.past = undefined;
@@ -268,7 +268,8 @@ async function write({key, name, disk_ms}) {
   else if (status === 307 || type === 'opaqueredirect') lab.said = `${name} is not the leader, so it redirects the client to the leader.`;
   else if (status === 503) lab.said = `${name} rejected x=${value}, so the write did not take effect.`;
   else lab.said = `${name} did not confirm the write: x=${value} may be committed later, or never.`;
-  // Record how the write ended, because some of the tutorial's goals depend on that.
+  // Update the tutorial's progress. Its goals include a committed write, a write that succeeds
+  // despite a slow disk, and a write that fails without a majority.
   if (ok) lab.done.written = {says: `x=${value}`, crashes: 0};
   lab.done.slow ||= ok && disk_ms > 0;
   lab.done.stuck ||= !ok && lab.servers.filter(isStopped).length > lab.servers.length / 2;
@@ -317,7 +318,7 @@ const labActions = [
   [() => 'Lecture view', () => showLecture()],
 ];
 
-// ---- Tutorial goals ----------------------------------------------------------
+/* ---- Tutorial goals ------------------------------------------------------ */
 
 const labGoals = [
   ['Get two leaders at once', 'Choose “Isolate” and click the leader. The other servers elect a new leader, while the isolated one still believes that it leads. If the old leader steps down before the new one is elected, press “Heal everything” and try again.',
@@ -357,8 +358,8 @@ function wordOf([term, mark, command]) {
   // A simulated log can hold only writes of the form KEY=VALUE. Append "=" to any other
   // command, such as "delete x", so that its text still appears in the log.
   const pair = command.includes('=') ? command : `${command}=`;
-  // raftd abbreviates a long value as "abc... (900 bytes)". Remove 20 characters before the dots,
-  // so that the whole text fits the simulator's display limit.
+  // raftd cuts a long value to 200 bytes, and appends a note such as "... (900 bytes)". The
+  // simulator also shows only 200 bytes, so drop 20 more to leave room for that note.
   const says = {n: 'no-op', c: 'members'}[mark] || (command && pair.replace(/(?:\\x..|[^\\]){20}(?=\.\.\. \(\d+ bytes\)$)/, '')
     .replace(/[ ,;]/g, (c) => `\\x${c.charCodeAt(0).toString(16)}`));
   return says ? `${term}:${says}` : term;
@@ -381,7 +382,7 @@ async function playThis() {
     'options paper election=30..60 heartbeat=12', ...disks, ...broken, 'run 1 delay=3', ''].join('\n'));
 }
 
-// ---- Rendering ---------------------------------------------------------------
+/* ---- Rendering ----------------------------------------------------------- */
 
 function sentenceOf(servers) {
   const leaders = leadersOf(servers);
@@ -423,8 +424,8 @@ function drawMoment([time, servers]) {
 
 function renderLab() {
   const {servers, tool, past} = lab, own = servers.find(({http}) => http?.endsWith(`:${location.port}`));
-  // The page shows what its own server is waiting for, such as votes. Hide that panel if the server
-  // is partitioned or in an old term, because the information is then outdated.
+  // The "live-why" panel shows what the server that hosts this page is waiting for. If that server
+  // is partitioned or in an old term, its answer is outdated, so we leave the panel empty.
   const isAlone = own?.cut.length > 0 || own?.term < newestLeader()?.term;
   drawMoment(past || [Infinity, servers]);
   drawPast();

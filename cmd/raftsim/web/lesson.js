@@ -36,8 +36,8 @@ function readLesson() {
   const paragraphs = [];
   let followsMark = false;
   for (const [at, verb, text] of whole.told) {
-    // In a scenario, a `say` line is a caption. A `mark` line makes playback pause at the next
-    // caption.
+    // The captions come from the scenario's `say` lines. A lesson's author puts a `mark` line
+    // before each important caption, to make playback pause there.
     if (verb === 'mark') {
       followsMark = true;
     } else if (paragraphs.at(-1)?.at === at) {
@@ -67,8 +67,8 @@ function eventsOfStep() {
 // shows several events as one step, returns the messages of all those events.
 const waysHere = () => (lessonHere() ? eventsOfStep().flatMap(({ways}) => ways) : view.ways);
 
-// Returns true if the page is showing the failure that a disabled Raft rule causes, such as a lost
-// write. That failure comes at the end of a lesson.
+// A lesson is a scenario that turns off one Raft rule to show what goes wrong, such as a lost
+// write. Returns true if the page is now showing that outcome.
 function showsDamage() {
   const lesson = lessonHere();
   return Boolean(lesson) && !lesson.hasRule && lesson.kind !== 'Redundant' && isAtEnd();
@@ -105,7 +105,7 @@ function lostEntriesNote(entries) {
   return `${note} Restarting S${crashed.id} would not bring the entry back: the leader would overwrite that server’s copy too.`;
 }
 
-// ---- Navigation -------------------------------------------------------------
+/* ---- Navigation ---------------------------------------------------------- */
 
 async function openLesson(tag) {
   pause();
@@ -147,7 +147,7 @@ function chooseRule() {
 
 const lessonButton = (tag, text) => element('button', {class: 'link', 'data-without': tag, click: () => openLesson(tag)}, text);
 
-// ---- Functions that draw a lesson -------------------------------------------
+/* ---- Rendering ----------------------------------------------------------- */
 
 // A lesson pauses at its key steps. This function returns the label for a key step's caption, such
 // as "Outcome: ", or '' for any other step.

@@ -5,10 +5,11 @@ const POLL_MS = 250, HIDDEN_POLL_MS = 1000;
 const MAX_EVENTS_SHOWN = 20;
 
 const live = {
-  cluster: undefined, // the latest response to GET /cluster
-  why: undefined, // what the server is waiting for, from GET /cluster/why
-
-  // This list holds the cluster's recent events, newest first, each as [time, sentence].
+  // The latest response to GET /cluster.
+  cluster: undefined,
+  // What the server is waiting for, from GET /cluster/why.
+  why: undefined,
+  // The cluster's recent events, newest first, each as [time, sentence].
   events: [],
   // Maps a subject, such as the leader or one member, to the last sentence reported
   // about it. This prevents each poll from reporting the same sentence again.
@@ -20,7 +21,7 @@ const live = {
   id: undefined, // the cluster id
 };
 
-// ---- Listing what changed in the cluster since the last status request ------
+/* ---- The event list ------------------------------------------------------ */
 
 function note(about, sentence) {
   if (live.known[about] === sentence) return;
@@ -33,8 +34,8 @@ function noteChanges({leader, term, members, snapshot}) {
   note('members', `The members are ${[...names.values()].join(', ')}.`);
   for (const {id, up} of members) {
     const heard = `${names.get(id)} is reachable again.`;
-    // When we first see a member, pretend that we have already reported it as reachable. Otherwise
-    // the event list would say "reachable again" about a member that was never down.
+    // A new member counts as reachable from the start. This keeps us from announcing "reachable
+    // again" for a member that was never down.
     live.known[id] ??= heard;
     note(id, up === false ? `${names.get(id)} is unreachable.` : heard);
   }
@@ -42,7 +43,7 @@ function noteChanges({leader, term, members, snapshot}) {
   if (snapshot !== '0') note('snapshot', `The latest snapshot covers entries 1 to ${snapshot}.`);
 }
 
-// ---- Polling ----------------------------------------------------------------
+/* ---- Polling ------------------------------------------------------------- */
 
 async function read(path) {
   const answer = await fetch(location.origin + path, {signal: AbortSignal.timeout(1500)});
@@ -51,13 +52,13 @@ async function read(path) {
   return answer.json();
 }
 
-// Every member serves this web UI. When the current one stops responding, this function
-// sends the browser to whichever other member responds first. The browser hides other
-// hosts' responses from the page (no-cors mode), but does reveal whether one arrives.
+// Called when the server that hosts this page stops responding. Every member serves the same page,
+// so send the browser to the first other member that responds.
 async function findAnother() {
   const others = (live.cluster ? live.cluster.members : []).map(({http}) => http)
     .filter((http) => http && http !== location.host);
   try {
+    // In no-cors mode we cannot read another host's response, but we can tell that one arrived.
     const another = await Promise.any(others.map((http) =>
       fetch(`http://${http}/livez`, {mode: 'no-cors', signal: AbortSignal.timeout(1000)}).then(() => http)));
     if (!byId('live').hidden) location.replace(addressAt(another));
@@ -88,7 +89,7 @@ async function pollForever() {
   }
 }
 
-// ---- Functions that draw the cluster ----------------------------------------
+/* ---- Rendering ----------------------------------------------------------- */
 
 // This function converts the members in a response to GET /cluster into the form that the page
 // draws. It leaves out a follower's replication progress if that is unknown.
@@ -116,8 +117,7 @@ function drawReasons({index, committed, reasons}) {
 const drawEvents = (events) => events.map(([time, sentence]) => element('li', {},
   element('time', {}, `${new Date(time).toTimeString().slice(0, 8)}.${Math.floor(time / 100) % 10} `), sentence));
 
-// Returns the shell commands to suggest to the user, each as [isPossible, description, command].
-// Only the possible commands are returned.
+// Returns the shell commands to suggest to the user, as rows for drawCommands().
 function commandsFor(chosen, servers) {
   // The user will paste our suggested commands into a shell. Server addresses appear in those
   // commands, so they must have no characters that are special to the shell.
@@ -172,7 +172,7 @@ function renderLive(problem) {
   return undefined;
 }
 
-// ---- The page's tabs --------------------------------------------------------
+/* ---- The page's tabs ----------------------------------------------------- */
 
 const PARTS = ['live', 'play', 'figure'];
 
@@ -191,8 +191,7 @@ async function openPart(name) {
   }
   if (name !== 'play' && simulator) pause();
   if (part !== 'embed') part = name === 'play' ? '' : name;
-  // Update the address bar, so that the URL names the selected tab. If this call has just started
-  // the simulator, its first rendering has already scheduled that update.
+  // Put the selected tab in the URL. A newly started simulator updates the URL by itself.
   if (simulator && !isNew) showLink();
 }
 

@@ -14,7 +14,7 @@ function withSubscript(name) {
   return subscript ? [base, element('sub', {}, subscript)] : [base];
 }
 
-// ---- Functions that read configuration entries ------------------------------
+/* ---- Configuration entries ----------------------------------------------- */
 
 // This function returns the index of the last configuration entry before `index` in a server's log,
 // or undefined if it finds none.
@@ -48,10 +48,10 @@ function describeConfigEntry(server, index) {
     description: `the configuration ${isNew ? 'C_new ' : ''}of ${membersText(voters)}`};
 }
 
-// ---- Functions that choose the configuration to show ------------------------
+/* ---- Displayed configurations -------------------------------------------- */
 
-// Returns the servers whose configurations the page should show. A choice is needed because servers
-// can disagree about the configuration. The list may be empty.
+// Servers can disagree about the configuration. Returns those whose configuration the page should
+// show, which is normally just the leader. The list may be empty.
 function referenceServers(servers) {
   const newestFirst = (role) => servers.filter((server) => server.role === role).sort((a, b) => b.term - a.term);
   const lastTerm = ({log}) => log.at(-1)?.[0] || 0;
@@ -68,9 +68,9 @@ function referenceServers(servers) {
 // '' if there has been no membership change.
 function configNameOf({config, voters}, servers) {
   if (config || !voters) return config;
-  // The simulator labels configurations only once some server has used C_old,new. With a Raft rule
-  // turned off, that may never happen. So look for a C_old,new entry in the logs, and compare this
-  // server's voters with its C_new.
+  // The simulator has not supplied a name. That happens if it never saw a server in C_old,new: with
+  // a Raft rule disabled, a leader can move on to C_new at once. The C_old,new entry is still in
+  // the log, though, and tells us which servers form C_new.
   const joint = servers.flatMap(({log}) => log.slice(-LATEST)).find((entry) => entry[3]?.newVoters);
   if (!joint) return '';
   return voters === joint[3].newVoters ? 'C_new' : 'C_old';
@@ -113,8 +113,8 @@ function tallyOf({role, votes, peers, log}) {
 function majoritiesOf(servers) {
   return referenceServers(servers).filter(({learners}) => learners || isInTransition(servers)).map((server) => {
     const {id, role, voters, newVoters, learners, log} = server;
-    // While new servers are catching up, do not call the configuration "C_old" or "C_new". It may
-    // still be named "C_new" from an earlier membership change, which would confuse the user.
+    // Show no name while new servers are catching up. Otherwise the user could see "C_new", left
+    // over from the previous membership change, and think that this change is complete.
     const name = learners && !newVoters ? '' : configNameOf(server, servers);
     return {id, role, name, voters, newVoters, learners, index: configIndexBefore({log}, log.length + 1), tally: tallyOf(server)};
   });
