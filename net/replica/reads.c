@@ -137,9 +137,9 @@ void reads_start(struct server *server, bool accepts_requests)
     while (accepts_requests && (count = add_batch(server, now_ns)) > 0) {
         batcher_start(&reads->batcher, count, now_ns);
         start_level(server, &reads->consistent, RAFT_READ_CONSISTENT);
-        /* The batcher holds back new reads while it thinks that a batch is in
-         * flight. Reset it if these reads have already finished, as happens in
-         * a single-server cluster. */
+        /* In a single-server cluster, the reads that we just started have
+         * already finished. Reset the batching state, so that the next reads
+         * start at once instead of waiting for a larger batch (batcher.h). */
         if (reads->rounds == 0) {
             reads->batcher = (struct batcher){0};
         }
@@ -150,9 +150,9 @@ void reads_broadcast_commit(struct server *server)
 {
     struct reads *reads = &server->reads;
     const uint64_t now = net_clock_ns();
-    /* True if a follower is waiting on a request that it forwarded to us. It
-     * cannot answer its client until it learns the new commit index, so we send
-     * that index at once. */
+    /* True if we are serving a request that a follower forwarded. The follower
+     * answers its client only after applying the committed entries itself. So
+     * we send it the new commit index without delay. */
     const bool is_awaited = server->forwarded.serving_count > 0;
     struct raft_status status;
 

@@ -17,8 +17,8 @@
 /* Reads that were submitted to the Raft core together, so that one leadership
  * check serves them all. */
 struct read_group {
-    /* The id under which the Raft core reports this group's result; 0 if this
-     * table entry is unused. */
+    /* The id that identifies this group of reads to the Raft core; 0 if the
+     * struct is unused. */
     uint64_t id;
     struct request *requests;
     /* The time at which the leader began the round of heartbeats that confirms
@@ -43,9 +43,10 @@ struct reads {
     struct batcher batcher;
     /* The commit index that reads_broadcast_commit() last announced. */
     raft_index broadcast_index;
-    /* When the leader finished committing all its entries; 0 if it is busy or
-     * has announced that commit. If no new write follows soon, heartbeats must
-     * carry the commit index to the followers. */
+    /* The time at which the leader's whole log became committed. If no new
+     * write follows soon, the leader sends heartbeats to announce the commit
+     * index to its followers. The value is 0 if no such announcement is
+     * pending. */
     uint64_t idle_since_ns;
 };
 

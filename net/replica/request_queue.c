@@ -133,8 +133,9 @@ static struct request *allocate_request(struct request_queue *request_queue,
     request->reply = request->rest + bytes;
     request->reply_bytes = 0;
     request->params = *params;
-    /* Copy the command or member list into request->rest. Both fields below can
-     * point there, because a request uses at most one of them. */
+    /* Copy the caller's command or member list into the spare bytes at the end
+     * of the request. A request never has both, so `command` and `members` can
+     * point to the same place. */
     request->params.command = request->rest;
     request->params.members = (const struct request_member *)request->rest;
     if (bytes > 0) {

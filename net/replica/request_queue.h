@@ -110,8 +110,9 @@ enum request_change_kind {
      * another change is in progress. */
     REQUEST_MEMBERS_SET = 0,
     /* Add voters. Waits its turn if another membership change is in progress.
-     * If the server at a member's address has a new id (its disk was wiped),
-     * adding it replaces that member. */
+     *
+     * A member whose disk was wiped comes back with a new id. Adding it again
+     * replaces its old id with the new one. */
     REQUEST_MEMBERS_ADD,
     /* Remove voters. Waits its turn if another membership change is in
      * progress. */
@@ -130,15 +131,15 @@ struct request_member {
  * along with the command or the member list. */
 struct request_params {
     enum request_type type;
-    /* The deadline for starting this request; 0 for none. A follower forwards a
-     * request to the leader only if it has a deadline, because the leader might
-     * never reply. */
+    /* The deadline for starting this request; 0 for none. It also limits how
+     * long a follower waits after forwarding the request to the leader. A
+     * request without a deadline is never forwarded. */
     uint64_t until_ns;
-    /* A hash of the permissions and size limits that this request was checked
-     * against; 0 if none. The leader rejects a forwarded request if its own
-     * hash differs.
+    /* A hash of this server's access rules and size limits; 0 if none. The
+     * leader rejects a forwarded request if its own hash differs, because the
+     * follower may allow something that the leader forbids.
      *
-     * A nonzero value also turns off automatic retries (forwarding.h). */
+     * A caller that sets this field must do its own retries. */
     uint64_t policy;
     const uint8_t *command; /* the state machine command of a write */
     size_t command_bytes;

@@ -72,9 +72,9 @@ void results_add(struct server *server, struct request *request,
                  enum request_outcome outcome,
                  const struct apply_result *applied)
 {
-    /* Retry a write that a new leader overwrote; that is safe, because it had
-     * no effect. A nonzero `policy` means that the caller wants no automatic
-     * retries. */
+    /* A write that a new leader overwrote had no effect, so it is safe to
+     * retry. We skip the retry for callers that do their own, which are those
+     * that set the `policy` field. */
     const bool repeats = outcome == REQUEST_SUPERSEDED &&
                          request_params_of(request)->policy == 0;
 
@@ -95,8 +95,9 @@ void results_add_forwarded(struct server *server, struct request *request,
                            const struct apply_result *applied)
 {
     if (request_params_of(request)->type == REQUEST_WRITE) {
-        /* In our metrics, every forwarded write counts as "not leader". The
-         * leader's metrics record whether it succeeded. */
+        /* Count a forwarded write as "not leader" on this follower, whatever
+         * its outcome. The leader counts the real outcome, and a sum over all
+         * servers should not include it twice. */
         server->status.counts.writes[REQUEST_NOT_LEADER]++;
     }
     buffer_result(server, request, outcome, applied);

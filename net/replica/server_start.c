@@ -12,9 +12,9 @@
 /* Limits on the number of outstanding requests. */
 enum {
     MAX_WAITING = 4096,
-    /* The limit on outstanding requests if the server is set to make writes
-     * wait when it is overloaded. It leaves room for all the requests that
-     * followers can forward at once. */
+    /* The limit if options->waits_when_busy is set. Writes then queue up under
+     * overload, so we need room for every request that the followers can
+     * forward at once. */
     MAX_WAITING_WITH_BACKPRESSURE = RAFT_MAX_SLOTS * FORWARDED_MAX
 };
 
@@ -49,8 +49,9 @@ static int record_machine_name(struct server *server)
     return 0;
 }
 
-/* Fails if the data directory belongs to another program. To detect that, each
- * program stores its state machine's name in its directory. */
+/* Fails if the data directory was written by a different application that uses
+ * this library. We can tell because each data directory records the name of its
+ * state machine. */
 static int check_machine_name(struct server *server)
 {
     const struct server_options *options = server->options;

@@ -45,9 +45,10 @@ struct server_status {
     /* True if this server is alone in a cluster that holds no data, and so may
      * still abandon that cluster to join another. */
     bool may_switch_cluster;
-    /* "written" if this cluster has accepted a write since it was restored from
-     * a backup, and "unwritten" if not. NULL unless the server is looking for
-     * duplicates of its cluster (membership/clones.h). */
+    /* Restoring one backup on two machines creates two rival clusters, and one
+     * that has accepted writes takes priority (membership/clones.h). This field
+     * says whether ours has: "written" or "unwritten". It is NULL unless the
+     * server is looking for rivals. */
     const char *clone_rank;
     /* The leader's Raft address; "" if unknown. */
     char leader_raft[RAFT_MAX_ADDRESS_BYTES];
@@ -64,15 +65,15 @@ struct server_status {
     /* The end of the leader's lease, by net_clock_ns(). Until then, no other
      * leader can be elected, so client threads may read the state machine.
      *
-     * A leadership transfer ends the lease early, so this field must be cleared
-     * first. */
+     * The event loop must set this to 0 before it lets a follower take over as
+     * leader. */
     uint64_t lease_until_ns;
     /* True if this server is ready for clients. All of these must hold:
      * - It knows a leader.
      * - It has caught up with a leader since it started.
      * - Its disk works.
-     * - It has not found its cluster to be a duplicate of another (see
-     *   join_must_yield()). */
+     * - It is not rejecting requests because its cluster was created by mistake
+     *   (see join_must_yield()). */
     bool ready;
     char not_ready_reason[STATUS_REASON_BYTES]; /* why `ready` is false */
     /* True if a local read could wrongly report a stored key as missing. For

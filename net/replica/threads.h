@@ -16,9 +16,11 @@
 int thread_condition_init(pthread_cond_t *condition);
 
 /* Like pthread_cond_wait(), but waits only until net_clock_ns() reaches
- * `until_ns`. Returns false at once if that time has already passed. Otherwise
- * waits and returns true, even on a timeout, so call it in a loop. Changes to
- * the wall clock have no effect, but a system suspend may lengthen the wait. */
+ * `until_ns`. Call it in a loop: the result is false only if the deadline had
+ * passed before the call.
+ *
+ * Changes to the wall clock have no effect, but a system suspend may lengthen
+ * the wait. */
 bool thread_wait_until(pthread_cond_t *condition, pthread_mutex_t *mutex,
                        uint64_t until_ns);
 

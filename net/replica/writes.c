@@ -105,9 +105,10 @@ static enum request_outcome propose_batch(struct server *server,
     }
     if (storage_identity(server->storage)->is_provisional &&
         is_leader(server)) {
-        /* A brand-new server may still erase its log to join another cluster
-         * (membership/switch_cluster.c). Forbid that before the first write, or
-         * the write could be lost. */
+        /* Make this new cluster permanent before its first write. Until now, an
+         * operator could have added this server to another cluster, which
+         * erases its log (membership/switch_cluster.c). That would lose the
+         * write. */
         server_finalize_cluster_id(server);
     }
     error = raft_node_propose(server->node, batch->entries, batch->count,

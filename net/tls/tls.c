@@ -196,9 +196,9 @@ static const char *send_all(void *self, const uint8_t *bytes, size_t byte_count,
 
             link->retry_bytes = left < RECORD_BYTES ? (int)left : RECORD_BYTES;
             if (++link->record_count % REKEY_AFTER == 0) {
-                /* Renew only our own keys, so that the peer need not reply. The
-                 * peer's socket may be full, and OpenSSL must finish a blocked
-                 * write before it sends anything else. */
+                /* Renew our sending keys, but do not ask the peer to renew its
+                 * own. The peer would have to send a reply, which it cannot do
+                 * while one of its own writes is blocked. */
                 SSL_key_update(link->ssl, SSL_KEY_UPDATE_NOT_REQUESTED);
             }
         }

@@ -173,9 +173,8 @@ static void finish_change(struct server *server,
                           (int)(byte_count - REPLY_REASON_AT),
                           (const char *)bytes + REPLY_REASON_AT);
     }
-    /* If neither branch above ran, the server that we asked is no longer the
-     * leader. The change stays in its slot, and will be sent to the next
-     * leader. */
+    /* Any other outcome means that the server we asked is no longer the leader.
+     * We keep the membership change, and will send it to the next leader. */
 }
 
 static void handle_reply(struct server *server, const uint8_t *bytes,

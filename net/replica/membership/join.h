@@ -29,9 +29,9 @@ struct self_bootstrap {
     /* The last time that a peer connected to us while expecting a different
      * server id; 0 if that has never happened. */
     uint64_t expected_ns;
-    /* A server that has just created a cluster delays clients until this time.
-     * If the server has merely lost its disk, its former peers will connect
-     * meanwhile and reveal the mistake. */
+    /* After creating a cluster, this server makes clients wait until this time.
+     * That gives it time to learn whether it should have rejoined an existing
+     * cluster instead. */
     uint64_t grace_until_ns;
     bool warned;
 };
@@ -82,8 +82,8 @@ struct join {
 void join_dial(struct server *server);
 
 /* Handles the handshake of a newly connected peer:
- * - If our configuration lists the peer, but the peer has no cluster id yet,
- *   sends it ours.
+ * - If the peer is in our configuration but has not joined a cluster yet,
+ *   invites it into our cluster.
  * - If we have no configuration yet, saves the peer's address so that we can
  *   connect back. */
 void join_on_hello(struct server *server, const struct net_hello *hello);
@@ -122,9 +122,9 @@ void bootstrap_wait_reason(const struct server *server, char *reason,
 /* Checks that all initial servers run the same application with the same
  * --peers list. Servers with different lists could create two clusters.
  *
- * If the check fails or cannot finish yet, writes why to `reason`. Otherwise
- * leaves `reason` as bootstrap_wait_reason() set it, so call that function
- * first. */
+ * Call bootstrap_wait_reason() first, with the same `reason` buffer. If the
+ * buffer is still "" after both calls, this server may create the cluster.
+ * Otherwise it says why the server must wait. */
 void bootstrap_check_peers(struct server *server, char *reason, size_t bytes);
 
 /* Returns true if the sender of `hello` is one of the servers listed in
@@ -151,20 +151,24 @@ bool self_bootstrap_is_empty(const struct server *server);
 void self_bootstrap_on_expected(struct server *server,
                                 const struct net_hello *by);
 
-/* Returns true while clients must wait, for about a second after this server
- * creates a new cluster. If the server has merely lost its disk, its former
- * peers will connect meanwhile and reveal the mistake. */
+/* Returns true for about a second after this server creates a new cluster.
+ * Clients must wait during that time. The server may yet learn that it belongs
+ * to an older cluster, which it forgot when it lost its disk. */
 bool self_bootstrap_in_grace_period(struct server *server);
 
-/* Returns true if this server must reject requests, and then writes advice for
- * the operator to `reason`. This happens when a server loses its disk, and
- * creates a new cluster instead of rejoining its old one. */
+/* Returns true if this server seems to have lost its disk, and created a new
+ * cluster instead of rejoining its old one. It must then reject requests, or
+ * clients would see an empty store. Writes advice for the operator into the
+ * `reason` buffer. */
 bool self_bootstrap_must_yield(const struct server *server, char *reason,
                                size_t bytes);
 
-/* Returns true if this server must reject requests, because its cluster is an
- * accidental duplicate of another. In that case, writes an explanation to
- * `reason`. See clones.h and self_bootstrap.c for how duplicates arise. */
+/* Returns true if this server must reject requests, because another cluster
+ * should be serving its clients. Writes an explanation into the `reason`
+ * buffer.
+ *
+ * This can happen after a server loses its disk (self_bootstrap.c), or after
+ * one backup is restored on two machines (clones.h). */
 bool join_must_yield(const struct server *server, char *reason, size_t bytes);
 
 /* ---- not_ready.c --------------------------------------------------------- */
@@ -172,8 +176,8 @@ bool join_must_yield(const struct server *server, char *reason, size_t bytes);
 /* Logs what this server is waiting for before it can join a cluster, unless
  * `reason` is unchanged since the last call. */
 void not_ready_log_uninitialized(struct server *server, const char *reason);
-/* Writes a message for the operator to `reason`, saying why this server has not
- * joined a cluster yet. Used for servers started without --peers. */
+/* Explains why this server has not joined a cluster yet, and stores the text in
+ * the `reason` buffer. Used for servers started without --peers. */
 void not_ready_join_reason(const struct server *server, char *reason,
                            size_t bytes);
 

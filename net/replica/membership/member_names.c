@@ -14,7 +14,7 @@ static bool is_self(const struct server *server, raft_server_id id)
     return id == storage_identity(server->storage)->server_id;
 }
 
-/* ---- Checks that every member can decode names in a configuration -------- */
+/* ---- Version compatibility ----------------------------------------------- */
 
 static bool has_names(const struct raft_member *members, size_t count)
 {

@@ -20,13 +20,11 @@ enum {
     /* The operator may have started the new server as a single-server cluster.
      * We wait this long for it to leave that cluster and join ours. */
     SWITCH_S = 3,
-    /* The shortest that we wait for a new server to answer our connection. This
-     * applies when the request to add it has spent most of its time in the
-     * queue. */
+    /* We always give a new server at least this long to answer our connection,
+     * even if the client's request is about to time out. */
     MIN_DIAL_MS = 200,
-    /* When a member turns out to have a new id (its disk was wiped), we must
-     * reconnect to it. We wait at least this long before failing the membership
-     * change. */
+    /* A member whose disk was wiped comes back with a new id, so we connect to
+     * it afresh, as a new server. We give it at least this long to answer. */
     REPLACEMENT_MS = 1000
 };
 
@@ -207,9 +205,11 @@ static void drop(struct changes *c, size_t i)
             following * sizeof c->maybe_replaced[0]);
 }
 
-/* Handles server `id` being listed twice, under two addresses, by removing
- * wanted.members[i]. If the remaining address is unreachable or outdated, the
- * server gets the removed address instead. */
+/* Handles a request that adds server `id` a second time, under another address.
+ * Drops the second entry, wanted.members[i].
+ *
+ * The server normally keeps its first address. It takes the second address if
+ * the first is unreachable, or if the server is known to have moved. */
 static void merge_duplicate(struct server *server, size_t i, raft_server_id id)
 {
     struct changes *c = &server->changes;
@@ -366,9 +366,9 @@ static void ask_to_switch(struct server *server)
 {
     struct changes *c = &server->changes;
 
-    /* We are about to ask other servers to join our cluster, so give up our own
-     * option to leave it (switch_cluster.c). If we left, they would have no
-     * leader. */
+    /* Make our own cluster permanent first. If it is new and still empty, we
+     * could otherwise be invited into another cluster too (switch_cluster.c).
+     * The servers that join us would then have no leader. */
     server_finalize_cluster_id(server);
     c->switch_requested = true;
     c->new_members_deadline_ns = net_clock_ns() + SWITCH_S * NS_PER_S;

@@ -11,12 +11,14 @@
 #include "net/replica/server.h"
 
 enum {
-    /* How long a server delays clients after creating a cluster. If it has
-     * merely lost its disk, its former peers will reveal that by connecting.
-     * They try every second. */
+    /* How long clients must wait after this server creates a cluster. If the
+     * server used to belong to another cluster, that cluster's members try to
+     * connect every second. We wait to hear from them before accepting any
+     * write. */
     GRACE_MS = 1100,
-    /* A connection from a former peer shows that we created our cluster by
-     * mistake. We reject clients for this long after each such connection. */
+    /* If another cluster looks for one of its members at our address, we are
+     * probably that member and have lost our disk. We reject clients for this
+     * long after each such attempt. */
     EXPECTED_FOR_MS = 5000
 };
 
@@ -46,8 +48,9 @@ bool self_bootstrap_must_yield(const struct server *server, char *reason,
     const struct self_bootstrap *self_bootstrap = &server->join.self_bootstrap;
     const char *const join = server->options->join;
 
-    /* Reject clients only if our cluster holds no data, and a peer recently
-     * looked for a different server at our address. */
+    /* Reject clients only if we seem to have lost our disk. There are two
+     * signs, and we need both: we hold no data, and another cluster recently
+     * looked for one of its members at our address. */
     if (!self_bootstrap_is_empty(server) || self_bootstrap->expected_ns == 0 ||
         net_clock_ns() - self_bootstrap->expected_ns >
             EXPECTED_FOR_MS * NS_PER_MS) {

@@ -52,8 +52,8 @@ static int discard_old_cluster(struct server *server, uint64_t into)
 {
     struct storage_error error;
 
-    /* No write is pending, because a server that has ever proposed a write
-     * refuses to leave its cluster. */
+    /* Only a server that has never proposed a write may leave its cluster, so
+     * no write can be pending. */
     raft_assert(server->pending.count == 0);
     reads_complete_all(server, REQUEST_NOT_LEADER);
     writes_complete_all(server, REQUEST_NOT_LEADER);
@@ -149,8 +149,9 @@ int switch_cluster_poll(struct server *server)
         return 0;
     }
     server->join.switch_requested_by = (struct net_hello){0};
-    /* Joining the peer's cluster erases our log. Decline if we hold data that
-     * the other cluster lacks, or if we are changing our own membership. */
+    /* A peer has asked us to leave our cluster and join its own, which would
+     * erase our log. Decline if that could lose data, or if we are in the
+     * middle of a membership change. */
     if (server->node == NULL || server->changes.request != NULL ||
         !may_switch_to(server, by.cluster_id)) {
         decline(server, &by);

@@ -77,12 +77,11 @@ bool target_config_is_replaced(const struct server *server,
     return false;
 }
 
-/* Copies the current voters into the new member list, leaving out any that the
- * request replaces.
+/* Copies the current voters into the new member list.
  *
- * Suppose that a voter's data directory is wiped, which gives the server a new
- * id. The operator adds the server again, at the same address. Its old id is
- * then left out here. */
+ * There is one exception. A voter whose disk was wiped comes back with a new
+ * id. If the request adds that voter's address again, its old id is left out of
+ * the list. */
 static void keep_current_voters(struct server *server,
                                 const struct request_params *params)
 {

@@ -66,9 +66,9 @@ static int dry_open(void *self, int directory, const char *name, int flags)
 {
     const struct file_ops *const real = real_of(self);
     const bool is_new = (flags & O_EXCL) != 0;
-    /* A dry run only pretends to create files, but must still return a valid
-     * descriptor. Nothing will be written to it, so open the existing "lock"
-     * file instead. */
+    /* A dry run must not create a file, but the caller still needs a valid
+     * descriptor. Any existing file will do, because a dry run skips all
+     * writes. We use the data directory's lock file. */
     const int handle =
         real->open(real->self, directory, is_new ? "lock" : name, O_RDONLY);
 

@@ -41,8 +41,9 @@ raft_index recovered_state_read(const struct raft_start *start,
 bool recovered_state_is_sole_voter(
     const struct recovered_state *recovered_state);
 
-/* Returns true if a server cannot run alone on this data directory as it is.
- * The possible reasons are:
+/* After a cluster loses its majority, one surviving server must carry on alone.
+ * Returns true if its data directory must be rewritten first, for any of these
+ * reasons:
  * - The server is not the only voter.
  * - Some of the data is corrupt.
  * - An earlier recovery was interrupted. */

@@ -29,9 +29,10 @@ struct recovery_machine {
      * entry. That happens if the data directory was written by a different
      * application, or by a newer version. */
     bool (*can_apply)(const struct raft_entry *entry);
-    /* Optional. A recovered cluster starts its log at `index`, above all the
-     * old indexes. This callback adjusts any log indexes in `held`, the state
-     * machine's data, before that data is saved as a snapshot. */
+    /* Optional; for state machines that store log indexes, for example as the
+     * versions of keys. Recovery restarts the log at a much higher `index`.
+     * This callback updates the indexes in the state, `held`, before it is
+     * saved as a snapshot. */
     void (*rebase)(void *held, raft_index index);
 };
 
@@ -47,8 +48,9 @@ struct recovery_directory {
  * file stays readable even if a newer snapshot replaces it. On failure, returns
  * NULL and fills in *error.
  *
- * Any thread may call this, but only after server_finalize_cluster_id(). Until
- * then, the server may move to another cluster, which closes its storage. */
+ * Any thread may call this, but only after server_finalize_cluster_id(). Before
+ * that, the event loop could close the storage while this function is using
+ * it. */
 struct snapshot_file_reader *recovery_open_backup(struct server *server,
                                                   struct storage_error *error);
 

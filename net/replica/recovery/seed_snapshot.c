@@ -11,12 +11,12 @@
 
 #include "net/clock.h"
 
-/* Clients may remember the old cluster's log indexes, so the new cluster must
- * start above all of them. The current time in microseconds is high enough,
- * because no log grows by an entry per microsecond.
+/* We need an index higher than any that was used before the recovery, even in
+ * entries that are now lost. The number of microseconds since 1970 is high
+ * enough, because no log grows by one entry per microsecond.
  *
- * The index is also small enough for JSON clients: a double holds it exactly
- * until the year 2255. */
+ * JSON clients can handle that number: a double holds it exactly until the year
+ * 2255. */
 int seed_snapshot_choose_index(raft_index last, raft_index *index,
                                struct storage_error *error)
 {

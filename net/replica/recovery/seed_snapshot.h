@@ -10,22 +10,23 @@
 
 #include "net/replica/recovery/recovery.h"
 
-/* Chooses the first log index for a recovered cluster, and stores it in *index.
- * Clients use indexes as version numbers, so no old index may be reused. The
- * current time in microseconds serves as a number above them all.
+/* Chooses the first log index for a cluster that is rebuilt from old data, and
+ * stores it in *index. The index is the number of microseconds since 1970,
+ * which is far more than any log has entries.
  *
- * Returns 0, or -1 with *error set if that number does not exceed `last`, the
- * old log's last index. */
+ * Returns 0, or -1 with *error set if the clock is so far behind that the index
+ * does not exceed `last`, the old log's last index. */
 int seed_snapshot_choose_index(raft_index last, raft_index *index,
                                struct storage_error *error);
 
 /* Saves the state machine as a recovered cluster's first snapshot, with this
  * server as the only member. Returns 0, or -1 with *error set.
  *
- * On success, *of describes the new snapshot. The caller must first set two of
- * its fields:
- * - last_index: the old log's last index. The snapshot gets a higher one.
- * - last_term: the term to give the snapshot. */
+ * Before the call, set of->last_term to the snapshot's term, and of->last_index
+ * to the old log's last index.
+ *
+ * On success, *of describes the new snapshot. Its index is higher than the one
+ * passed in, so that no old index is reused. */
 int seed_snapshot_write(struct storage *s,
                         const struct recovery_machine *machine,
                         const char *address, struct raft_snapshot *of,

@@ -83,8 +83,9 @@ static int load(struct survivor *survivor)
     if (storage_load(survivor->storage, &survivor->start, error) == 0) {
         return read_loaded(survivor);
     }
-    /* STORAGE_EIO without an errno is how storage_load() reports an interrupted
-     * recovery (see storage.h). Resume that recovery. */
+    /* This particular error means that an earlier attempt to turn the directory
+     * into a new cluster was interrupted (see storage.h). Resume that
+     * attempt. */
     if (error->problem == STORAGE_EIO && error->errno_value == 0) {
         survivor->state->is_unfinished = true;
         return begin_and_load(survivor, survivor->state->identity.cluster_id);

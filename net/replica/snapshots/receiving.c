@@ -21,11 +21,12 @@ static bool can_queue_chunk(const struct server *server)
 }
 
 /* Stops the leader from sending the rest of a snapshot that we have failed to
- * store. Returns *rest, a fake chunk that claims to hold all remaining bytes,
- * for Raft to acknowledge.
+ * store. Returns *rest: a copy of `message` that claims to hold all the
+ * remaining bytes.
  *
- * This is safe because the fake chunk is never stored, so the snapshot is never
- * installed. We ask for the snapshot again later. */
+ * Raft then replies "all bytes received", but not "installed", so the leader
+ * just waits. The copy is never stored. After a delay, snapshots_retry_poll()
+ * restarts the transfer. */
 static const struct raft_message *
 claim_remaining_bytes(const struct raft_message *message,
                       struct raft_message *rest)
@@ -68,8 +69,9 @@ void snapshots_store(void *self, const struct raft_install_snapshot *chunk)
 
     if (snapshot_retry_waits_for(&s->retry, &id)) {
         /* Storing this snapshot has already failed, so discard the chunk. Do
-         * not read its data: it may be a fake chunk from
-         * claim_remaining_bytes(), with fewer bytes than it claims. */
+         * not read its data. To cut the failed transfer short,
+         * claim_remaining_bytes() may have set byte_count far beyond the end of
+         * the buffer. */
         return;
     }
     if (chunk->offset == 0) {
@@ -125,9 +127,9 @@ void snapshots_retry_poll(struct server *server)
     struct snapshot_retry *retry = &server->snapshots.retry;
 
     if (retry->waits && leader_has_changed(server)) {
-        /* We failed to store the previous leader's snapshot, perhaps because it
-         * was corrupt. The new leader has its own snapshot, so retry at
-         * once. */
+        /* The leader has changed since we failed to store its snapshot. Ask the
+         * new leader for a snapshot without further delay, because the old
+         * leader's file may have been at fault. */
         retry->until_ns = 0;
     }
     if (snapshot_retry_is_due(retry, net_clock_ns())) {
@@ -142,9 +144,9 @@ void snapshots_on_stored(struct server *server,
 {
     struct snapshots *s = &server->snapshots;
 
-    /* Reset the retry backoff after this success. The exception is when the
-     * leader began another transfer while we were writing to disk, and that one
-     * has already failed. */
+    /* The leader's snapshot is now on disk, so forget earlier failures. But
+     * keep a retry that is still scheduled. It belongs to a newer snapshot,
+     * which began to arrive while this one was being written. */
     if (!s->retry.waits) {
         s->retry = (struct snapshot_retry){0};
     }

@@ -49,9 +49,9 @@ int snapshots_open(struct server *server, const struct raft_snapshot *newest)
         }
         s->file_bytes = newest->byte_count;
     }
-    /* The next snapshot is due once enough bytes have been written to the log.
-     * Treat the entries that were loaded at startup as newly written, so that a
-     * restart does not postpone that snapshot. */
+    /* A snapshot is due once the log has grown enough, but the count of bytes
+     * written starts from 0 after a restart. Count the existing log as growth
+     * too. Otherwise every restart would postpone the next snapshot. */
     s->wal_bytes_at_newest =
         snapshots_wal_bytes_written(server) - loaded_bytes(server);
     s->thread = snapshot_thread_start(server->storage, &server->machine,

@@ -35,9 +35,9 @@ struct snapshots_peer {
     struct snapshot_id of;
     /* True once the follower has acknowledged every byte of the snapshot. */
     bool has_all;
-    /* A follower that fails to install a snapshot asks for it again, and the
-     * leader logs a warning. This backoff limits how often the warning is
-     * logged. */
+    /* If the follower needs the same snapshot again, the leader logs a warning
+     * and checks its snapshot file for corruption. This timer limits how often
+     * the leader does so. */
     struct snapshot_retry again;
 };
 
@@ -52,8 +52,8 @@ struct snapshots {
      * Subtracting it from the current value gives the log's growth since that
      * snapshot. */
     uint64_t wal_bytes_at_newest;
-    /* The value of the log's bytes-written counter at the start of the snapshot
-     * that is now being written. */
+    /* How many bytes had been written to the log when we began taking the
+     * snapshot that is now in progress. */
     uint64_t wal_bytes_at_pending;
     /* The snapshot file being sent to followers; NULL if none. */
     struct snapshot_file_reader *reader;
@@ -75,8 +75,8 @@ struct snapshots {
      * this time. */
     uint64_t rewrite_ns;
     /* The lastIncludedIndex of a snapshot whose file was found to be corrupt; 0
-     * if none. It may refer to an old snapshot, so compare it with the newest
-     * snapshot's index before acting on it. */
+     * if none. The file needs repair only if it is still our newest
+     * snapshot. */
     raft_index corrupt_index;
     struct snapshot_request requests[SNAPSHOTS_MAX_REQUESTS];
     size_t request_count;
@@ -111,8 +111,8 @@ void snapshots_complete_requests(struct server *server,
 /* Starts a snapshot if one is due, or if an operator has asked for one. Answers
  * the operator once a recent enough snapshot is on disk. */
 void snapshots_taking_poll(struct server *server);
-/* Tells Raft that the snapshot this server took is safely on disk, so that it
- * can discard the log entries that the snapshot covers. */
+/* Tells Raft that this server's new snapshot is safely on disk. Raft can then
+ * discard the log entries that the snapshot covers. */
 void snapshots_on_taken(struct server *server,
                         const struct raft_snapshot *snapshot);
 /* Logs a failure to write a snapshot, and schedules a retry. Operators who are
@@ -127,8 +127,9 @@ uint64_t snapshots_wal_bytes_written(const struct server *server);
  * - Normally, `message` itself.
  * - NULL if too many chunks are waiting to be written to disk. The leader will
  *   resend this chunk.
- * - A fake chunk, built in *rest, if storing this snapshot has already failed.
- *   It ends the useless transfer early, by posing as all the remaining data. */
+ * - `rest`, if storing this snapshot has already failed. It is filled in as a
+ *   dummy last chunk, so that the leader stops sending. The dummy is
+ *   acknowledged but never stored. */
 const struct raft_message *
 snapshots_filter_chunk(const struct server *server,
                        const struct raft_message *message,

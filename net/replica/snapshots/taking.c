@@ -11,9 +11,10 @@ enum {
      * The delay is long, because the cause of the failure is unlikely to go
      * away soon. */
     REWRITE_S = 60,
-    /* We put off a new snapshot while sending the previous one to a follower.
-     * We stop waiting once the log's growth exceeds this factor times
-     * (snapshot_log_bytes + the previous snapshot's size). */
+    /* A new snapshot is put off while a follower is still receiving the
+     * previous one, but not forever. We take it anyway once the log has grown
+     * by about this many times the usual amount between snapshots (see
+     * is_due()). */
     SEND_GROWTH_FACTOR = 4
 };
 
@@ -52,8 +53,9 @@ static void start_snapshot(struct server *server)
     if (rewrite && !is_corrupt(server)) {
         return;
     }
-    /* A server that is over its disk quota takes snapshots to free log space.
-     * Pause between them, or it might take them nonstop. */
+    /* While we are over the disk quota, a snapshot is always due, because it
+     * may free log space. Delay the next one, so that we do not take snapshots
+     * nonstop. */
     if (server->disk_space.is_over_quota) {
         s->retry_ns = net_clock_ns() + RETRY_S * NS_PER_S;
     }
@@ -88,9 +90,10 @@ void snapshots_submit(struct server *server, struct request *request)
         return;
     }
     if (request_params_of(request)->is_backup || clones_is_restored(server)) {
-        /* A brand-new server may still erase its data to join another cluster
-         * (membership/switch_cluster.c). Forbid that from now on, because this
-         * snapshot may be needed as a backup. */
+        /* The operator may rely on this snapshot as a backup, so we must not
+         * lose it. A new server deletes its snapshots if it is added to another
+         * cluster (membership/switch_cluster.c). Prevent that by making our
+         * current cluster permanent. */
         server_finalize_cluster_id(server);
     }
     raft_node_status(server->node, &status);

@@ -43,11 +43,12 @@ struct last_reported {
  * AppendEntries. */
 void status_on_append_entries(struct server *server,
                               const struct raft_message *message);
-/* Returns the end of the leader's lease: the time until which other threads may
- * serve reads without asking Raft. Returns 0 if there is no lease.
+/* Returns the end of the leader's lease, or 0 if there is no lease. Until that
+ * time, other threads may read the state machine without asking Raft.
  *
- * `may_switch_cluster` says that this brand-new server may still erase its data
- * to join another cluster. Such reads are then unsafe, so the result is 0. */
+ * Also returns 0 if `may_switch_cluster` is true. The server could then still
+ * be moved to another cluster, which would erase the state that those threads
+ * read. */
 uint64_t status_lease_until_ns(const struct server *server,
                                bool may_switch_cluster);
 /* Brings server.status up to date. */
