@@ -154,8 +154,8 @@ static enum raft_error take_entries(struct raft *r,
  * entries, that is the index of its last entry.
  *
  * For a heartbeat, it is prev_log_index or the last index on our disk,
- * whichever is lower. Reporting an entry that is not on disk yet would delay
- * the heartbeat's reply until that entry is written. */
+ * whichever is lower. A reply must wait until the entries that it reports are
+ * on disk, and a heartbeat should be answered at once. */
 static raft_index proven_match(const struct raft *r,
                                const struct raft_append_entries *ae)
 {

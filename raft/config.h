@@ -19,8 +19,9 @@ struct raft_member {
     /* True if the member votes in C_old. Outside joint consensus, every voter
      * is in C_old. */
     bool in_old;
-    /* True if the member votes in the C_new half of a joint configuration.
-     * Always false outside joint consensus, where in_old marks the voters. */
+    /* True if the configuration is joint and the member votes in C_new. A
+     * configuration that is not joint has just one set of voters, and uses only
+     * in_old. */
     bool in_new;
     /* The network address to which other servers send Raft messages. */
     char address[RAFT_MAX_ADDRESS_BYTES];

@@ -144,9 +144,9 @@ static void install(struct raft *r, const struct raft_snapshot *s,
     } else {
         raft_reset_log(r, out);
     }
-    /* Unlike Figure 13, load the snapshot into the state machine even if we
-     * kept the entries after it. We may just have deleted earlier entries that
-     * we had not applied yet. */
+    /* Unlike Figure 13, load the snapshot into the state machine even if our
+     * log matched it. The compaction above may have discarded entries that we
+     * had not applied yet. Their effects are now only in the snapshot. */
     rule(out, IS_8);
     raft_advance_to_snapshot(r);
     out->install = true;
@@ -161,14 +161,15 @@ static void install(struct raft *r, const struct raft_snapshot *s,
 static bool continues_log(const struct raft *r, const struct raft_snapshot *s)
 {
     if (s->last_index <= r->commit_index || r->role == RAFT_LEADER) {
-        /* Our log must have the snapshot's last entry. Either we have committed
-         * that index, or we have since become leader, and a leader has every
-         * committed entry (Fig3:LC). */
+        /* A snapshot's last entry is always a committed one. We have every
+         * committed entry up to commit_index, and as leader we have them all
+         * (Fig3:LC). So in these cases, a valid snapshot must match our log. */
         return raft_log_has(&r->log, s->last_index, s->last_term);
     }
-    /* The snapshot ends beyond our commit_index, so we may lack its last entry.
-     * That entry's term must still lie between the term of our last committed
-     * entry and current_term. */
+    /* We may lack the snapshot's last entry, so we can check only that its term
+     * is plausible. It cannot be newer than current_term. It cannot be older
+     * than our last committed entry's, because terms in a log never
+     * decrease. */
     return s->last_term <= r->current_term &&
            s->last_term >= raft_log_term_at(&r->log, r->commit_index);
 }
@@ -192,8 +193,8 @@ enum raft_error raft_on_snapshot_stored(struct raft *r,
         return RAFT_EINVALID;
     }
     if (got.last_index <= stored->last_index) {
-        /* Stop expecting chunks. The exception is when a newer snapshot began
-         * to arrive while `stored` was being saved. */
+        /* No newer snapshot has begun to arrive while we were saving the last
+         * one, so stop expecting chunks. */
         r->receiving = (struct raft_receiving){0};
     }
     if (!rule_if(out, IS_5, stored->last_index > r->last_applied)) {

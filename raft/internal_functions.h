@@ -172,13 +172,13 @@ struct raft_slice raft_log_slice(const struct raft_log *log, raft_index first,
 uint64_t raft_log_bytes_between(const struct raft_log *log, raft_index after,
                                 raft_index last);
 
-/* Copies entries into spare memory after the end of the log, as the first step
- * of an append. Returns RAFT_ENOMEM, with the log unchanged, if memory runs
- * out.
+/* Copies entries into spare memory after the end of the log. This is the only
+ * part of an append that can fail: it returns RAFT_ENOMEM, with the log
+ * unchanged, if memory runs out.
  *
- * After a success, the caller must call raft_append_reserved() to make the
- * entries part of the log. Before that call, the caller may truncate the log or
- * set the new entries' term. */
+ * After a success, call raft_append_reserved() to make the copies part of the
+ * log. In between, a leader may set their term. A follower may delete
+ * conflicting entries, and the copies then move to the log's new end. */
 enum raft_error raft_log_reserve(struct raft_log *log,
                                  const struct raft_entry *entries,
                                  size_t count);
@@ -222,8 +222,8 @@ raft_write_seq raft_log_written_by(const struct raft_log *log,
                                    raft_index index);
 
 /* Removes the first `gone` entries from the log's arrays, as part of
- * compaction. The caller must update base_index. A few entries are freed at
- * once; a large number are left for raft_log_free_some(). */
+ * compaction. The caller must update base_index. If `gone` is large, their
+ * memory is freed later, by raft_log_free_some(). */
 void raft_log_forget_first(struct raft_log *log, size_t gone);
 
 /* Frees the memory of some compacted entries. Each call frees only a limited
@@ -443,8 +443,9 @@ void raft_advance_to_snapshot(struct raft *r);
  * and there is no gap between them. */
 bool raft_start_fits_snapshot(const struct raft_start *start);
 
-/* At startup, sets the index at which r->log begins. Returns the part of
- * start->log that the caller must then copy into r->log. */
+/* At startup, sets the index at which r->log begins. Returns the entries read
+ * from disk that the caller must then copy into r->log. The first entry is left
+ * out if it serves only to supply the log's base_term. */
 struct raft_slice raft_place_log(struct raft *r,
                                  const struct raft_start *start);
 

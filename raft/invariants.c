@@ -80,9 +80,10 @@ static void check_leader(const struct raft *r)
         raft_assert_or(
             r->next_index[slot] <= last_index + 1,
             "next_index is too far past the end of the leader's log");
-        /* If a follower's disk loses entries, next_index can fall to
-         * match_index or below. To detect the loss, the leader needs request
-         * timestamps, which only options.lease provides (progress.c). */
+        /* next_index must stay above match_index, but we can assert that only
+         * with options.lease. Without that option, the leader never resets
+         * match_index when a follower's disk loses entries, although next_index
+         * falls (see raft_progress_lost()). */
         if (r->config.members[slot].id != r->settings.id &&
             r->settings.options.lease) {
             raft_assert_or(r->match_index[slot] < r->next_index[slot],

@@ -129,9 +129,10 @@ void raft_append_reserved(struct raft *r, struct raft_effects *out)
 
 /* Deletes the entries from index `from` onward.
  *
- * An append may be in progress: log->entries[] then holds log->reserved_count
- * new entries after the log's last one. Those must be kept, and moved down to
- * follow the shortened log. */
+ * A follower copies the leader's new entries before it deletes conflicting
+ * ones. The log->reserved_count copies wait in log->entries[], just after the
+ * log's last entry. They must be kept, and moved down to follow the shortened
+ * log. */
 void raft_log_truncate_from(struct raft_log *log, raft_index from)
 {
     const size_t old_count = log->count;

@@ -161,8 +161,9 @@ static bool set_aside(struct raft_log *log, size_t gone)
     }
     memcpy(entries, log->entries + gone, left * sizeof(*entries));
     memcpy(marks, log->marks + gone, left * sizeof(*marks));
-    /* We are about to overwrite log->forgotten. First free any entries that an
-     * earlier compaction left there. */
+    /* Discarded entries wait in log->forgotten to be freed a few at a time. It
+     * holds only one compaction's entries, so finish freeing any from the
+     * previous compaction. */
     free_forgotten(log, SIZE_MAX);
     log->forgotten = log->entries;
     log->forgotten_count = gone;

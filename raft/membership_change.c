@@ -58,10 +58,11 @@ static bool may_begin(const struct raft *r)
     if (raft_is_changing(r) || r->config.index > r->commit_index) {
         return false;
     }
-    /* An earlier leader may have left an unfinished membership change on
-     * another server. Once we commit an entry from our own term, that change
-     * can no longer compete with ours. This check is not in the paper (Ongaro,
-     * raft-dev mailing list, 2015). */
+    /* Another server may hold an uncommitted configuration from an earlier
+     * leader. If that server were elected, its configuration could conflict
+     * with ours. Once we commit an entry from our own term, its log is too old
+     * to win an election. This check is not in the paper (Ongaro, raft-dev
+     * mailing list, 2015). */
     return raft_own_term_is_committed(r);
 }
 
@@ -101,10 +102,10 @@ static enum raft_error begin(struct raft *r, struct raft_effects *out)
     return err;
 }
 
-/* Handles a request for the members that we already have, by appending the
- * configuration again. We cannot report success at once, because a newer leader
- * may have changed the members. Committing the entry proves that we are still
- * leader. */
+/* Handles a membership change that would leave the members as they are, by
+ * appending the configuration again. We cannot report success at once, because
+ * a newer leader may have changed the members. Committing the entry proves that
+ * we are still leader. */
 static enum raft_error reappend_current_config(struct raft *r,
                                                struct raft_effects *out)
 {
@@ -169,8 +170,9 @@ void raft_end_change(struct raft *r, enum raft_change_outcome outcome,
 }
 
 /* Abandons a membership change, by appending a configuration without the new,
- * non-voting servers (learners). Does nothing if the leader has not yet
- * committed an entry from its own term. */
+ * non-voting servers (learners). Like any change of configuration, this must
+ * wait until the leader has committed an entry from its own term; may_begin()
+ * explains why. */
 static void remove_learners(struct raft *r, struct raft_effects *out)
 {
     const struct raft_config config = raft_config_without_learners(&r->config);

@@ -56,9 +56,9 @@ struct raft_append_entries {
     const struct raft_entry *entries;
     size_t entry_count; /* The number of entries; 0 in a heartbeat. */
     raft_index leader_commit;
-    /* Figure 2's AppendEntries does not have the two fields below. The follower
-     * copies them into its reply, so that the leader knows how old the answered
-     * request is. */
+    /* read_round and sent_tick are not in Figure 2. The follower echoes both in
+     * its reply, which tells the leader when it sent the request that is being
+     * answered. */
 
     /* The number of the leader's latest round of heartbeats. The leader starts
      * a round for each read, to confirm its leadership (read.c). */
@@ -85,9 +85,9 @@ struct raft_append_entries_result {
      * is the follower's last index + 1. */
     raft_term conflict_term;
     raft_index conflict_index;
-    /* The follower copies the next three fields from the AppendEntries request.
-     * It leaves them 0 if it rejects the request for having an outdated
-     * term. */
+    /* The next three fields echo the request, so that the leader knows which
+     * request is being answered. They are 0 in a reply to a deposed leader,
+     * which needs only the newer term in order to step down. */
     raft_index prev_log_index;
     uint64_t read_round;
     raft_tick sent_tick;

@@ -148,21 +148,23 @@ enum raft_error raft_on_persisted(struct raft *r, raft_write_seq seq,
 /* Restores current_term and voted_for from disk, and marks them and the log as
  * durable.
  *
- * After a restore from backup, the log's last term may be higher than the saved
- * current_term. In that case, adopts the log's term and clears the vote. */
+ * If the log's last term is higher than the saved current_term, adopts the
+ * log's term and clears the vote. That can happen because a snapshot, received
+ * or restored from a backup, is saved separately from the term. */
 static void restore_state(struct raft *r, const struct raft_start *start)
 {
     r->current_term = r->saved_term = start->current_term;
     r->voted_for = r->saved_vote = start->voted_for;
     r->durable_index = raft_log_last_index(&r->log);
     if (raft_log_last_term(&r->log) > r->current_term) {
-        /* The saved term is older than the log, perhaps after restoring a
-         * backup. Adopt the log's term. */
+        /* Our last entry has a higher term than the saved current_term. For
+         * example, we may have crashed after saving a leader's snapshot, but
+         * before saving that leader's term. */
         r->current_term = raft_log_last_term(&r->log);
-        /* The saved vote was for an older term. If we also voted in this term,
-         * forgetting that is safe. We hold an entry from this term, but a
-         * candidate asks for votes before it has one. So we will reject every
-         * candidate in this term (section 5.4.1). */
+        /* The saved vote belongs to the older term, so clear it. This cannot
+         * give the new term a second leader. Our log ends in that term, but the
+         * log of any candidate for that term ends in an earlier one. So we deny
+         * our vote (section 5.4.1). */
         r->voted_for = RAFT_NO_SERVER;
     }
 }

@@ -25,14 +25,14 @@ const struct raft_options raft_options_default = {
     .max_uncommitted_bytes = 64u << 20,
     .max_apply_entries = 1024,
     .catch_up_rounds = 10,
-    /* The same as max_in_flight_entries, so that compaction spares entries that
-     * are still in flight. If the network drops them, the leader can resend
-     * them instead of a whole snapshot. */
+    /* After a snapshot, keep as many old entries as can be in flight to a
+     * follower (max_in_flight_entries). If the network drops them, the leader
+     * can then resend them instead of a whole snapshot. */
     .keep_entries = 16384,
     .keep_bytes = 16u << 20,
-    /* The longest time for which a follower promises its leader not to vote. It
-     * equals the default minimum election timeout of raftd, the server
-     * program. */
+    /* To support the leader's lease, a follower promises not to vote for up to
+     * this long after each heartbeat (check_quorum.c). The value is raftd's
+     * default minimum election timeout. */
     .max_promise_ticks = 15};
 
 const char *raft_error_text(enum raft_error error)
@@ -106,8 +106,8 @@ struct raft *raft_create(const struct raft_settings *settings)
      * multiply the id by a large constant first. */
     r->random_state =
         settings->random_seed ^ (settings->id * 0xd1342543de82ef95u);
-    /* Start as if we last heard from a leader long ago, so that we may vote at
-     * once. A recent leader would make us ignore RequestVote. */
+    /* A server ignores RequestVote if it has recently heard from a leader.
+     * Start as if that was long ago, so that we may vote at once. */
     r->ticks_since_leader = settings->election_ticks_max;
     /* The clock starts at 1, because a time of 0 means "no time recorded". */
     r->now = 1;
@@ -128,9 +128,9 @@ void raft_destroy(struct raft *r)
 static bool is_sending_snapshot(const struct raft *r)
 {
     for (size_t slot = 0; slot < r->config.member_count; slot++) {
-        /* Do not count a follower that has stopped replying. The server puts
-         * off taking a new snapshot while it is sending one, so a dead follower
-         * could hold up compaction. */
+        /* A transfer to a follower that has stopped replying does not count as
+         * sending. New snapshots are put off during a transfer, so a dead
+         * follower could otherwise hold up log compaction. */
         if (r->peer[slot].sending.last_index > 0 &&
             r->peer[slot].ticks_silent < r->settings.election_ticks_max) {
             return true;

@@ -74,8 +74,9 @@ static bool round_is_confirmed(const struct raft *r, uint64_t round)
  * must hold:
  *
  * 1. The leader has committed an entry from its own term.
- * 2. A majority has acknowledged heartbeat round read->round. A round of 0
- *    needs no acknowledgment.
+ * 2. A majority has acknowledged the round of heartbeats numbered read->round.
+ *    If that number is 0, the read relies on the leader's lease, and needs no
+ *    heartbeats.
  * 3. The log is applied up to read->read_index.
  *
  * The first time that condition 1 holds, this function sets read->read_index to

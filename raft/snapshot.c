@@ -53,14 +53,19 @@ static bool should_keep_entries_for(const struct raft *r, size_t slot)
     if (r->config.members[slot].id == r->settings.id ||
         r->peer[slot].ticks_silent >= r->settings.election_ticks_max ||
         match == 0 || match < r->log.base_index || match >= last) {
-        /* Keep nothing for ourselves, or for a follower that is silent or whose
-         * position is unknown. There is also nothing to keep if its next entry
-         * is already gone, or comes after the snapshot. */
+        /* Holding back compaction would not help this member. One of these is
+         * true:
+         * - It is the leader itself.
+         * - It has stopped replying.
+         * - We do not know which entries it has.
+         * - It needs entries that we have already discarded.
+         * - It already has every entry in the snapshot. */
         return false;
     }
-    /* Keep entries worth up to twice the snapshot's size; beyond that, a
-     * snapshot is much cheaper to send. With a tighter limit, a follower that
-     * has just received one snapshot might need another at once. */
+    /* Keep the entries that this follower lacks, unless they are over twice the
+     * snapshot's size; sending the snapshot is then much cheaper. The limit is
+     * generous because a follower falls behind while it receives a snapshot,
+     * and should not need another at once. */
     return raft_log_bytes_between(&r->log, match, last) +
                (last - match) * ENTRY_OVERHEAD_BYTES <=
            2 * r->snapshot.byte_count;
@@ -177,8 +182,9 @@ struct raft_slice raft_place_log(struct raft *r, const struct raft_start *start)
         raft_log_reset(&r->log, s->last_index, s->last_term);
     } else if (log.count > 0 && log.first_index > 1) {
         /* The AppendEntries consistency check needs the term of the entry just
-         * before the log. To get one, drop the log's first entry and remember
-         * its term. Nothing is lost, because the snapshot covers that entry. */
+         * before the log, but compaction has deleted that entry from disk. So
+         * start the log one entry later, and keep only the first entry's term.
+         * The snapshot covers that entry. */
         raft_log_reset(&r->log, log.first_index, log.entries[0].term);
         log.first_index++;
         log.entries++;

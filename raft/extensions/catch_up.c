@@ -16,8 +16,9 @@ enum {
      * election timeouts. The limit is high, because loading a snapshot can be
      * slow. */
     MAX_STALL_TIMEOUTS = 100,
-    /* The leader gives up this many times sooner on a new server that does not
-     * respond at all than on one that responds but makes no progress. */
+    /* While a new server is not responding at all, each tick counts as this
+     * many ticks without progress. The leader thus gives up sooner on a server
+     * that is down. */
     SILENT_TICK_WEIGHT = 10
 };
 
@@ -34,9 +35,9 @@ void raft_begin_catch_up(struct raft *r)
     begin_round(r);
 }
 
-/* Records how many bytes of our snapshot a follower has stored. Only a new
- * maximum counts as progress, so a transfer that keeps restarting eventually
- * times out. */
+/* Records how many bytes of our snapshot a follower has stored. The leader
+ * gives up on a new server that makes no progress for too long. Resending the
+ * same bytes is not progress, so only a new maximum resets that timer. */
 void raft_record_snapshot_progress(struct raft *r, size_t slot,
                                    uint64_t bytes_stored)
 {

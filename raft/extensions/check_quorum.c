@@ -31,9 +31,9 @@ void raft_lease_tick(struct raft *r, uint32_t ticks)
 static bool hears_leader(const struct raft *r)
 {
     if (r->role == RAFT_LEADER) {
-        /* Are we still the leader? With CheckQuorum, assume so, because we
-         * would step down soon after losing our majority. Without it, we might
-         * have been replaced long ago. */
+        /* We count ourselves as a current leader only with CheckQuorum, which
+         * makes a leader step down when it loses its majority. Without
+         * CheckQuorum, we may have been replaced without knowing it. */
         return r->settings.options.check_quorum;
     }
     /* True if we heard from a leader of any term within the minimum election
@@ -49,9 +49,9 @@ bool raft_disrupts_live_leader(const struct raft *r,
 {
     if (m->type != RAFT_REQUEST_VOTE || m->request_vote.by_transfer ||
         !r->settings.options.stickiness) {
-        /* Do not ignore this message. Only a RequestVote can be ignored, and
-         * only with the stickiness option. by_transfer means that the leader
-         * itself asked for this election. */
+        /* Leader stickiness is off, or does not apply to this message. It
+         * applies only to RequestVote, and never to an election that the leader
+         * itself asked for (by_transfer). */
         return false;
     }
     return rule_if(out, MB_8, hears_leader(r));
@@ -74,13 +74,15 @@ uint32_t raft_promised_ticks(const struct raft *r)
 void raft_hold_vote_after_restart(struct raft *r, struct raft_effects *out)
 {
     if (!r->settings.options.lease || r->current_term == 0) {
-        /* We cannot have promised a leader to withhold our vote. Such promises
-         * need the lease option, and term 0 has no leader. */
+        /* We may vote at once, because no leader's lease can depend on us.
+         * Either leases are turned off, or we have never had a leader (term
+         * 0). */
         return;
     }
     rule(out, LS_2);
-    /* Act as if we had just heard from a leader, so that we ignore RequestVote
-     * for a while. */
+    /* We may have answered a heartbeat just before we restarted. Assume that we
+     * did, and ignore RequestVote until that leader's lease must have
+     * expired. */
     r->ticks_since_leader = 0;
     r->hold_ticks_left = r->settings.options.max_promise_ticks;
 }
@@ -135,8 +137,9 @@ static raft_tick end_of_promise(raft_tick sent_tick, uint32_t promised_ticks)
      * differ by less than 10%. */
     const raft_tick counted_on = (raft_tick)promised_ticks * 8 / 10;
 
-    /* Our clock advances in whole ticks, so we may notice a deadline up to one
-     * tick late. Make up for that by returning a deadline one tick earlier. */
+    /* Subtract one more tick, because our clock can lag real time by up to a
+     * tick. Otherwise we might rely on the follower's promise just after it has
+     * expired. */
     return counted_on > 0 ? sent_tick + counted_on - 1 : 0;
 }
 

@@ -5,16 +5,17 @@
  * In Figure 2, every election timeout starts an election. Here, a server
  * ignores the timeout in three cases:
  * - It is not a voter (raft_may_campaign() has one exception).
- * - It has just restarted, and leader leases are on.
- * - It is still saving a vote to disk, and PreVote is on. */
+ * - It has just restarted, and the leader's lease may depend on it not voting.
+ * - It is still saving a vote that may yet elect a leader (only with
+ *   PreVote). */
 #include "raft/internal.h"
 
 static bool is_eligible(const struct raft *r)
 {
     if (r->hold_ticks_left > 0) {
-        /* We have just restarted. Before that, we may have promised the leader
-         * not to replace it for a while. It serves reads on the strength of
-         * that promise (see leases in check_quorum.c). */
+        /* Do not start an election just after a restart. We may have promised
+         * the leader not to replace it for a while. Breaking that promise could
+         * make the leader serve stale reads (see leases in check_quorum.c). */
         return false;
     }
     if (raft_vote_is_being_persisted(r)) {

@@ -15,8 +15,9 @@
 /* ---- Functions for PreVote (prevote.c; dissertation 9.6) ----------------- */
 
 /* Returns true if PreVote is on and our vote in this term is still being
- * written to disk. That vote may yet decide the election, so we should not help
- * start another. */
+ * written to disk. The vote will count only after that write. Until then, we
+ * neither start nor support a new election, so that the current one can
+ * finish. */
 bool raft_vote_is_being_persisted(const struct raft *r);
 
 /* Asks the other voters whether they would vote for us in the next term, and
@@ -65,11 +66,11 @@ bool raft_hears_majority(const struct raft *r, bool counts_itself);
  * majority. */
 void raft_check_quorum(struct raft *r, struct raft_effects *out);
 
-/* Returns true if the leader should follow the request `sent` with an empty
- * heartbeat. is_retry says whether the request resends entries.
+/* Returns true if the leader should send an extra heartbeat after the message
+ * `sent`. is_retry is true if that message resends entries.
  *
- * A follower with a slow disk answers snapshot chunks and resent entries late,
- * and could seem dead. It answers a heartbeat at once. */
+ * A snapshot chunk or a batch of entries can take so long that the follower
+ * seems dead. A heartbeat needs no disk write, so it is answered promptly. */
 bool raft_needs_extra_heartbeat(const struct raft *r,
                                 const struct raft_message *sent, bool is_retry);
 
@@ -126,10 +127,11 @@ void raft_progress_sent(struct raft *r, size_t slot, size_t entry_count);
 bool raft_progress_is_in_flight(const struct raft *r, size_t slot,
                                 raft_index index);
 
-/* Returns true if a follower's rejection of AppendEntries is out of date,
- * because the follower has since acknowledged the entry at prev_log_index.
+/* Returns true if a rejection of AppendEntries is out of date, because the
+ * follower's match_index has already reached prev_log_index.
  *
- * Always false without the timestamps that options.lease provides. */
+ * Always returns false if options.lease is off. The leader then cannot tell an
+ * old rejection from a follower whose disk has lost entries. */
 bool raft_progress_confirmed_since(const struct raft *r, size_t slot,
                                    raft_index prev_log_index);
 
@@ -137,11 +139,12 @@ bool raft_progress_confirmed_since(const struct raft *r, size_t slot,
  * match_index, as if the leader had just been elected. */
 void raft_progress_reset(struct raft *r, size_t slot);
 
-/* Records that a follower has replied, and so still accepts us as leader.
- * Returns false if the reply is invalid or outdated, and must be ignored.
+/* Records that a follower has replied, and so still accepts us as leader. The
+ * reply echoes our request's heartbeat number (read_round) and send time
+ * (sent_tick).
  *
- * read_round and sent_tick are values that the reply echoes from our
- * request. */
+ * Returns false if the reply must be ignored. Either we sent no such request,
+ * or the follower's disk has lost entries since then. */
 bool raft_record_reply(struct raft *r, size_t slot, uint64_t read_round,
                        raft_tick sent_tick);
 
@@ -153,10 +156,11 @@ bool raft_record_append_reply(struct raft *r, size_t slot,
                               const struct raft_append_entries_result *result,
                               struct raft_effects *out);
 
-/* Records that a follower's log matches ours up to match_index. The leader may
- * now send it requests without waiting for each reply.
+/* Notes that a follower's log matches ours up to match_index, so that the
+ * leader may send it requests without waiting for each reply.
  *
- * Call this before storing the new value in r->match_index. */
+ * The caller must update r->match_index, but only after this call. This
+ * function compares the old and new values to detect progress. */
 void raft_progress_proven(struct raft *r, size_t slot, raft_index match_index);
 
 /* Returns true if a follower's disk has lost entries (rule LE_1 in rules.h).
@@ -215,11 +219,12 @@ void raft_catch_up_tick(struct raft *r, uint32_t ticks);
 void raft_record_snapshot_progress(struct raft *r, size_t slot,
                                    uint64_t bytes_stored);
 
-/* Decides whether the new servers in a membership change have caught up with
- * the leader's log. The leader replicates the log to them in rounds. They have
- * caught up once a round takes less than an election timeout.
+/* Decides whether the new servers in a membership change have caught up. The
+ * leader sends its log in rounds, each with the entries that it had when the
+ * round began. The servers have caught up once a round takes less than an
+ * election timeout.
  *
- * If a round takes longer, this function starts another. It gives up after too
+ * After a slower round, this function starts another. It gives up after too
  * many rounds, or if a new server stops making progress. */
 enum raft_catch_up raft_catch_up(struct raft *r, struct raft_effects *out);
 

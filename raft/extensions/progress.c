@@ -72,19 +72,21 @@ bool raft_progress_lost(struct raft *r, size_t slot,
 {
     const bool was_confirmed = refusal->prev_log_index > 0 &&
                                refusal->prev_log_index <= r->match_index[slot];
-    /* A delayed rejection proves nothing. We must have sent the rejected
-     * request after the follower acknowledged its entries. */
+    /* True if we sent the rejected request after the follower's latest
+     * acknowledgment of new entries. An earlier request may have been rejected
+     * simply because the entries had not arrived yet. */
     const bool asked_later = refusal->sent_tick > r->peer[slot].proven_tick;
 
-    /* Our clock runs only if options.lease is on. Without it, asked_later is
-     * false, and a loss goes undetected. */
+    /* If options.lease is off, requests carry no usable send time. We then
+     * always return here, and never notice that a follower has lost entries. */
     if (!was_confirmed || !asked_later) {
         return false;
     }
     rule(out, LE_1);
     raft_progress_reset(r, slot);
-    /* From now on, ignore replies to requests sent at or before this tick. They
-     * may acknowledge the lost entries. */
+    /* Trust only replies to requests that we send from the next tick on. An
+     * older reply could acknowledge entries that the follower has since
+     * lost. */
     r->peer[slot].valid_from = r->now + 1;
     return true;
 }
@@ -103,9 +105,10 @@ bool raft_record_append_reply(struct raft *r, size_t slot,
 bool raft_progress_confirmed_since(const struct raft *r, size_t slot,
                                    raft_index prev_log_index)
 {
-    /* A follower that rejects an entry it has acknowledged may have lost that
-     * entry. The caller has ruled that out, but only if options.lease is on
-     * (see raft_progress_lost()). */
+    /* If a follower rejects an entry that it has acknowledged, either the
+     * rejection is old or its disk has lost the entry. With options.lease,
+     * raft_progress_lost() has already caught any loss, so the rejection must
+     * be old. */
     return r->settings.options.lease && prev_log_index <= r->match_index[slot];
 }
 
@@ -193,10 +196,10 @@ bool raft_can_accept_proposal(const struct raft *r,
     uint64_t bytes =
         raft_log_bytes_between(&r->log, done, raft_log_last_index(&r->log));
 
-    /* Two cases are exempt from the size limit:
+    /* Ignore max_uncommitted_bytes in two cases:
      *
-     * - No bytes are pending. A batch larger than the limit would otherwise
-     *   never be accepted.
+     * - All earlier commands are committed and on disk. Otherwise a batch
+     *   larger than the limit could never be accepted.
      * - The log has no entry from this term. We need one in order to commit the
      *   older entries (section 5.4.2). */
     if (limit == 0 || bytes == 0 ||

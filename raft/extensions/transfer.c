@@ -69,9 +69,9 @@ void raft_continue_transfer(struct raft *r, struct raft_effects *out)
         r->match_index[slot] != raft_log_last_index(&r->log)) {
         return;
     }
-    /* TimeoutNow tells our successor to start an election, and may arrive after
-     * any delay. For the rest of this term, we must therefore check that we are
-     * still leader before each read. */
+    /* Give up our lease for the rest of this term, so that every read must
+     * confirm our leadership with heartbeats. TimeoutNow may arrive after any
+     * delay, so our successor could be elected at any moment. */
     r->timeout_now_sent = true;
     (void)raft_new_message(r, RAFT_TIMEOUT_NOW, r->transfer_to, out);
 }

@@ -17,9 +17,9 @@
  * array of `size` bytes. */
 static void text(struct image *im, char *to, size_t size)
 {
-    /* The model checker may swap server ids, to treat servers as
-     * interchangeable. A real address or name would still tell the servers
-     * apart, so we then write an empty string instead. */
+    /* Leave the address or name out of the output if the model checker is
+     * renaming servers. Renaming is meant to make servers interchangeable, but
+     * their addresses and names would still tell them apart. */
     const bool is_included =
         im->normalization == NULL || im->normalization->renamed == NULL;
     const size_t length =

@@ -35,12 +35,12 @@ struct raft *raft_image_decode(const uint8_t *bytes, size_t byte_count);
 size_t raft_image_normalize(
     const struct raft *r,
     /* NULL, or a table that renames servers: id i is written as renamed[i], and
-     * addresses and names are omitted. States that differ only in which server
-     * is which can then compare equal.
+     * addresses and names are omitted. For example, "1 leads, 2 follows" can
+     * then compare equal to "2 leads, 1 follows".
      *
      * Pass NULL if the membership can change, because ids inside log entries
-     * are not renamed. Renaming can also change whom a leadership transfer
-     * picks. */
+     * are not renamed. Also, two such states may pick different successors in a
+     * leadership transfer that names no target. */
     const raft_server_id renamed[], size_t renamed_count, uint8_t *bytes);
 
 #endif

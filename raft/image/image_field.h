@@ -102,9 +102,9 @@ static inline void flag(struct image *im, bool *value)
 
 /* ---- Helpers that hide irrelevant details from the model checker --------- */
 
-/* Serializes or deserializes *value. For the model checker, writes `normalized`
- * instead: the same value with irrelevant detail removed, such as 0 for an
- * unused timer. */
+/* Serializes or deserializes *value. When serializing for the model checker,
+ * writes `normalized` in place of *value. The caller passes the value with
+ * irrelevant detail removed, such as 0 for an unused timer. */
 static inline void u64_normalized(struct image *im, uint64_t *value,
                                   uint64_t normalized)
 {
@@ -131,9 +131,9 @@ static inline void write_seq(struct image *im, raft_write_seq *seq)
     const raft_write_seq done =
         im->normalization == NULL ? 0 : im->normalization->persisted;
 
-    /* For the model checker, renumber the disk writes to hide how many came
-     * before. If write 40 is the last completed one, numbers up to 40 become 0,
-     * and 41 becomes 1. */
+    /* For the model checker, count from the last completed write: if that is
+     * write 40, then 41 becomes 1, and earlier writes become 0. Two states that
+     * differ only in their number of past writes then compare equal. */
     u64_normalized(im, seq, *seq > done ? *seq - done : 0);
 }
 

@@ -28,9 +28,9 @@ struct raft_node {
     /* The ticks since the disk last completed a write, counted only while log
      * entries are waiting to be written. */
     uint64_t disk_ticks;
-    /* A leader whose disk hangs tries to transfer its leadership. After each
-     * attempt, it waits until disk_ticks reaches this value before trying
-     * again. */
+    /* A leader whose disk hangs tries to transfer its leadership. If that
+     * fails, it tries again once the disk has been stuck for this many ticks in
+     * total. */
     uint64_t next_try_ticks;
     uint64_t time_out_ticks; /* the maximum election timeout, in ticks */
     struct raft_held held;   /* messages waiting for a disk write */
@@ -38,9 +38,9 @@ struct raft_node {
     /* The index of the last committed entry that raft_step() has told us to
      * apply. The entries from apply_next to apply_last are still waiting. */
     raft_index apply_last;
-    /* Events that the state machine reports while applying entries, such as
-     * skipping a duplicate command. They are used only for metrics and
-     * traces. */
+    /* Collects the rules that the state machine reports while applying entries,
+     * such as skipping a duplicate command. It requests no actions: we read
+     * only its rule_events list, for metrics and traces. */
     struct raft_effects applied;
     struct raft_rule_count rule_counts[RAFT_RULE_COUNT];
 };

@@ -34,8 +34,8 @@ int storage_join_cluster(struct storage *s, uint64_t cluster_id,
                    ? 0
                    : identity_fail_wrong_cluster(s, error);
     }
-    /* Storing the cluster id uses s->disk. While the log's writer thread runs,
-     * no other thread may use s->disk. */
+    /* Refuse to join while the log's writer thread runs. We would both use
+     * s->disk, which is not thread-safe. */
     if (s->writer_runs) {
         return fail_io(error, &s->disk, "identity",
                        "cannot join a cluster while the log writer is running",
@@ -44,9 +44,10 @@ int storage_join_cluster(struct storage *s, uint64_t cluster_id,
     if (storage_check(s, error) != 0) {
         return -1;
     }
-    /* IDENTITY_BOOTSTRAPPING here means that we are restoring a backup. Each
-     * server restored from it starts as a cluster of its own. A provisional id
-     * can still be changed, which lets those servers merge later. */
+    /* If the directory is marked as bootstrapping, this call is the last step
+     * of restoring a backup. Mark the new cluster as provisional, meaning that
+     * this server may still leave it. Servers restored from the same backup can
+     * then join a single cluster. */
     const enum identity_state state = s->state == IDENTITY_BOOTSTRAPPING
                                           ? IDENTITY_PROVISIONAL
                                           : IDENTITY_FINAL;
@@ -149,10 +150,10 @@ int storage_bootstrap_from_snapshot(struct storage *s,
 
 /* ---- Functions that finalize or replace a cluster id --------------------- */
 
-/* Servers that are meant to run together may each have created a one-server
- * cluster. So that they can merge, a new cluster id is provisional (changeable)
- * until the first client write. See "Provisional clusters" in
- * docs/storage.md. */
+/* An operator may start several servers separately, so that each creates its
+ * own cluster, and then add them all to one. To allow that, a new cluster is
+ * provisional: its server may leave it until the first client write. See
+ * "Provisional clusters" in docs/storage.md. */
 
 /* Opens a spare file descriptor for storage_finalize_cluster_id(), which must
  * later rewrite the "identity" file. Without the spare, network connections
@@ -207,15 +208,16 @@ int storage_switch_cluster(struct storage *s, uint64_t cluster_id,
     if (storage_check(s, error) != 0) {
         return -1;
     }
-    /* The log belongs to the cluster that we are leaving, and the next startup
-     * will delete it. Store the new cluster id first. Otherwise a crash could
-     * leave us in the old cluster without our log. */
+    /* Only record the move to the new cluster here; the next storage_open()
+     * deletes the old log. If we deleted the log first and then crashed, we
+     * would still be in the old cluster, but without our log. */
     if (identity_write(s, &s->disk, cluster_id, IDENTITY_SWITCHING, error) !=
         0) {
         return storage_failed(s, error);
     }
-    /* This server has just left its cluster, so its log and term are obsolete.
-     * Mark the storage as failed, to block all further writes. */
+    /* Nothing has gone wrong, but the stored log and term belong to the cluster
+     * that we just left. Marking the storage as failed blocks all further
+     * writes to them. */
     (void)fail_io(&left, &s->disk, "",
                   "cannot use the old cluster's log and term, because this "
                   "server has joined another cluster",
@@ -250,9 +252,9 @@ int identity_check_not_forcing(const struct storage *s,
 int storage_force_new_cluster(struct storage *s, uint64_t cluster_id,
                               struct storage_error *error)
 {
-    /* The new cluster must not reuse the id of the cluster that it replaces.
-     * But if we are retrying an interrupted call (IDENTITY_FORCING), the stored
-     * id is already the new one, and may be passed again. */
+    /* The new cluster's id must differ from the stored id. The exception is a
+     * retry after an interruption (IDENTITY_FORCING), because the first attempt
+     * has already stored the new id. */
     const bool is_own =
         cluster_id == s->identity.cluster_id && s->state != IDENTITY_FORCING;
 
@@ -268,9 +270,9 @@ int storage_force_new_cluster(struct storage *s, uint64_t cluster_id,
                        "cannot force a new cluster",
                        s->writer_runs ? EBUSY : EINVAL);
     }
-    /* Change the cluster id before this server elects itself. The old cluster's
-     * other servers may come back and elect their own leader. With the same id,
-     * one cluster would then have two leaders. */
+    /* Store the new cluster id first. This server is about to lead a cluster of
+     * its own, but the lost servers may come back and elect a leader too.
+     * Different ids keep the two clusters from talking to each other. */
     if (identity_write(s, &s->disk, cluster_id, IDENTITY_FORCING, error) != 0) {
         return storage_failed(s, error);
     }
@@ -292,8 +294,9 @@ int storage_new_cluster_ready(struct storage *s, struct storage_error *error)
             "loaded and is not being written",
             EINVAL);
     }
-    /* Record where the log ends, so that startup will notice if part of it goes
-     * missing. Then mark the recovery as finished. */
+    /* Save the log's end position in the "term" file, so that startup will
+     * notice if part of the log goes missing. Then mark the new cluster as
+     * ready for use. */
     if (term_record_wal_end(s, error) != 0 ||
         identity_write(s, &s->disk, s->identity.cluster_id, IDENTITY_FINAL,
                        error) != 0) {

@@ -16,9 +16,12 @@ enum {
     /* The number of 32-bit words in each write to the "reserve" file, which
      * sets aside disk space for emergencies. */
     BLOCK_COUNT = 2048,
-    /* The size of the "reserve" file. Older releases wrote exactly 4 MiB of
-     * zeros, which take no space on a compressing file system. This size must
-     * differ, so that we notice such a file and rewrite it. */
+    /* The size of the "reserve" file, which we delete to free space when the
+     * disk fills up.
+     *
+     * It must not be exactly 4 MiB. Older releases wrote that many zeros, which
+     * reserve nothing on a compressing file system. We recognize such a file by
+     * its size, and rewrite it. */
     RESERVE_BYTES = (4 << 20) + BLOCK_COUNT * 4,
     /* The "reserve" file sets aside RESERVE_BYTES of disk space for
      * emergencies. The file is created only when at least MIN_FREE_RESERVES *
@@ -29,8 +32,8 @@ enum {
     MEASURE_INTERVAL_BYTES = 1 << 20,
     /* How long the WAL writer sleeps before retrying a write on a full disk. */
     TRY_MS = 50,
-    /* How many seconds to wait, at most, before trying again to create the
-     * "reserve" file. That file sets aside disk space for emergencies. */
+    /* If there is no room for the "reserve" file, our emergency disk space, we
+     * try to create it once in each period of this many seconds. */
     PAUSE_S = 3
 };
 
@@ -138,9 +141,10 @@ static bool make_reserve(struct storage *s)
     if (s->has_reserve || time(NULL) / PAUSE_S == s->reserve_at) {
         return s->has_reserve;
     }
-    /* These writes only set space aside, so a failure must not call
-     * wait_for_space. After a quota error, that callback would mark the disk as
-     * full until the next snapshot, even if the quota is raised sooner. */
+    /* Turn off the callback that normally records a quota error. That record
+     * makes the disk count as full until the next snapshot, even if the quota
+     * is raised sooner. Failing to create this optional file should have no
+     * such lasting effect. */
     d.wait_for_space = NULL;
     if (disk_open(&d, reserve_name, O_RDWR | O_CREAT, &file, &error) == 0) {
         s->has_reserve = fill_reserve(&d, &file, &error) == 0;
@@ -161,9 +165,10 @@ void storage_measure_space(struct storage *s)
     const int64_t free_space = d->ops->free_space(d->ops->self, d->directory);
     const bool has_hit_quota = atomic_load(&s->hit_quota);
     /* The reported free space ignores disk quotas, so only a failed write
-     * reveals one. We are over quota if a write has hit it since the last
-     * snapshot. We also are if make_reserve() cannot write its file despite
-     * plenty of free space. */
+     * reveals that we are over quota. There are two signs:
+     * - A recent log or snapshot write has hit the quota.
+     * - There seems to be plenty of space, yet we cannot create the "reserve"
+     *   file that sets some aside. */
     const bool is_over =
         has_hit_quota ||
         (free_space >= (int64_t)MIN_FREE_RESERVES * RESERVE_BYTES &&

@@ -56,10 +56,10 @@ static int make_directory(const char *path)
     if (made != 0 && errno != EEXIST) {
         return -1;
     }
-    /* Fsync the parent, to make the directory's name durable. If we created the
-     * directory, this must succeed. If it already existed, the fsync is only a
-     * precaution, so a failure is ignored. The precaution covers an earlier
-     * process that was killed right after its mkdir(). */
+    /* Fsync the parent, to make the directory's name durable. Try this even if
+     * the directory already existed, because its creator may have been killed
+     * before its own fsync. A failure is an error only if we created the
+     * directory. */
     return sync_parent(path) != 0 && made == 0 ? -1 : 0;
 }
 

@@ -127,9 +127,9 @@ int term_record_wal_end(struct storage *s, struct storage_error *error)
         s->durable_end == s->segment.synced) {
         return 0;
     }
-    /* More of the log has been fsynced than the "term" file says, so update
-     * that file. If the disk is full, the old file will do: it only understates
-     * what is fsynced. */
+    /* Save how much of the log is fsynced, so that the next startup can detect
+     * damage to that part. A full disk is not an error here. The old position
+     * stays true, and startup merely checks less of the log. */
     return term_write(s, s->current_term, s->voted_for, error) == 0 ||
                    storage_is_full(error)
                ? 0

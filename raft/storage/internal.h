@@ -58,8 +58,9 @@ struct wal_queue {
  * reads this state from the "identity" file, to finish or undo interrupted
  * work.
  *
- * The numbers are stored on disk, so never change them. A file with a state
- * above 1 must use format version 2. */
+ * The numbers are stored on disk, so never change them. States 2 to 4 must be
+ * written in version 2 of the file format, so that releases that do not know
+ * them refuse to start. */
 enum identity_state {
     /* The usual state: no change of cluster is in progress. A server that has
      * not joined a cluster yet is also in this state. */
@@ -118,10 +119,9 @@ struct storage {
     /* The term and vote, as stored in the "term" file. */
     raft_term current_term;
     raft_server_id voted_for;
-    /* A position up to which the log is known to be fsynced: the number of a
-     * log file (segment), and an offset in that file. The position is saved
-     * outside the log, in the "term" file, so that startup can detect lost log
-     * data. */
+    /* The log is known to be fsynced up to this log file (segment) and offset.
+     * If startup finds a shorter log, data has been lost. The position is saved
+     * in the "term" file, so that it survives damage to the log itself. */
     uint32_t durable_segment;
     uint32_t durable_end;
     raft_index next_index; /* the log index after the last entry written */
@@ -130,9 +130,9 @@ struct storage {
     /* True if the file that sets aside disk space for emergencies exists
      * (disk_full.c). */
     bool has_reserve;
-    /* The value of time() / PAUSE_S when the disk last had no room for our
-     * emergency space (disk_full.c), or 0. We try again only once that value
-     * has changed. */
+    /* Limits how often we try to create the file that reserves disk space for
+     * emergencies (disk_full.c). We try once in each period of PAUSE_S seconds.
+     * This is the number of the period in which we last found no room, or 0. */
     time_t reserve_at;
     time_t space_checked_s; /* when free disk space was last measured */
     struct loaded_wal loaded;
@@ -162,9 +162,9 @@ struct storage {
     /* The term of the log's last entry, counting entries that still wait to be
      * written; 0 if unknown. */
     raft_term queue_last_term;
-    /* The index just before the log's first entry, as of the last load or
-     * reset; compaction does not update it. Truncating at or below this index
-     * is an error, because the log has no such entry. */
+    /* Used to reject invalid truncations: the log has no entry at or below this
+     * index. It is set when the log is loaded or reset. After compaction, the
+     * log may start well above it. */
     raft_index queue_base;
     /* Compaction may delete the entries up to this index. */
     raft_index compact_through;
@@ -212,9 +212,8 @@ struct storage {
 /* Reads the cluster id and server id from the "identity" file, or initializes a
  * new directory.
  *
- * Also cleans up after an unfinished change. If the server was creating a
- * cluster, the partial data is deleted. If it was moving to another cluster,
- * the old cluster's data is deleted. */
+ * If the server was interrupted while creating a cluster, deletes the partial
+ * data. If it was moving to another cluster, deletes the old cluster's data. */
 int identity_open(struct storage *s, struct storage_error *error);
 /* Durably replaces the "identity" file, and then updates s->identity and
  * s->state to match. */
@@ -226,8 +225,9 @@ int identity_fail_wrong_cluster(struct storage *s, struct storage_error *error);
 /* Reads the "term" file into `s`. Returns 1 on success, 0 if the file does not
  * exist, or -1 on error. */
 int term_read(struct storage *s, struct storage_error *error);
-/* Durably replaces the "term" file with the given term and vote, and the
- * position up to which the WAL is durable. */
+/* Durably replaces the "term" file with the given term and vote. The file also
+ * records how much of the WAL is fsynced, so that startup can notice if the end
+ * of the WAL is lost. */
 int term_write(struct storage *s, raft_term current_term,
                raft_server_id voted_for, struct storage_error *error);
 /* Records in the "term" file how much of the WAL has been fsynced. The next
@@ -253,10 +253,11 @@ int rescue_skip(struct storage *s, const struct storage_error *error);
 
 /* ---- wal_tail.c ---------------------------------------------------------- */
 
-/* Makes the newest WAL segment ready for appending, as s->segment. Invalid
- * bytes after the last valid record are normally discarded, as a write that a
- * crash interrupted. If those bytes are known to have been fsynced, the call
- * reports corruption instead. */
+/* Makes the newest WAL segment ready for appending, as s->segment. Discards any
+ * invalid bytes at its end, as a write that a crash interrupted.
+ *
+ * Reports corruption instead if the "term" file or a later record shows that
+ * this part of the segment had already been fsynced. */
 int wal_tail_recover(struct storage *s, struct segment_reader *reader,
                      struct storage_error *error);
 

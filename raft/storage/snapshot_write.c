@@ -256,9 +256,9 @@ static int publish(struct snapshot_file_writer *w, struct storage_error *error)
     atomic_store(&s->hit_quota, false);
     (void)pthread_mutex_lock(&s->mutex);
     s->snapshot_index = index > s->snapshot_index ? index : s->snapshot_index;
-    /* A whole snapshot has just fit on the disk, so assume that we are under
-     * the quota again. The next storage_measure_space() checks this
-     * assumption. */
+    /* We have just written a whole snapshot successfully, so forget any earlier
+     * disk quota error. If we are still over quota, the next
+     * storage_measure_space() will notice. */
     s->stats.is_over_quota = false;
     (void)pthread_mutex_unlock(&s->mutex);
     snapshots_remove_before(&w->disk, snapshot_newest(s));

@@ -15,10 +15,10 @@ struct snapshot_file_writer {
     /* True once a received file has been verified against the leader's
      * metadata. */
     bool is_checked;
-    /* True if we are writing a snapshot again because its file became corrupt.
-     * The new file must match the original, whose checksum is
-     * rewritten_checksum, because a follower may already have part of the
-     * original. */
+    /* True if we are replacing a corrupt snapshot file, by saving the same
+     * state from memory again. A follower may already have part of the original
+     * file. So the new file must be identical, with the checksum
+     * rewritten_checksum. */
     bool is_rewritten;
     uint32_t rewritten_checksum;
     struct raft_snapshot metadata;

@@ -245,9 +245,10 @@ static int load(struct storage *s, struct raft_start *start,
     if (found < 0 && rescue_skip(s, error) != 0) {
         return -1;
     }
-    /* Load the snapshot's metadata and the log. Then record on disk where the
-     * log ends. Otherwise a later startup could mistake a damaged last entry
-     * for an unfinished write, and discard it. */
+    /* Load the snapshot's metadata and the log. Then record on disk that the
+     * whole log is fsynced. If its last entry is damaged later, the next
+     * startup will then report corruption, instead of discarding the entry as
+     * an unfinished write. */
     if (snapshots_find(s, error) != 0 || wal_load(s, error) != 0 ||
         term_record_wal_end(s, error) != 0) {
         return -1;

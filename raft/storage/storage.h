@@ -60,9 +60,9 @@ struct storage_identity {
      * cluster). */
     uint64_t cluster_id;
     raft_server_id server_id; /* a random id, never 0 */
-    /* True if the cluster id is not permanent yet: the server has bootstrapped
-     * this cluster, but may still leave it for another (see
-     * storage_switch_cluster()). */
+    /* True if this server may still be moved to another cluster. That is
+     * allowed only while it is alone in a new cluster that no client has
+     * written to (see storage_switch_cluster()). */
     bool is_provisional;
     /* The name of the state machine that uses the directory; "" if none. */
     char machine_name[STORAGE_MAX_MACHINE_NAME];
@@ -167,25 +167,26 @@ int storage_bootstrap_cluster(struct storage *s, uint64_t cluster_id,
                               const struct raft_entry *first,
                               bool is_provisional, struct storage_error *error);
 
-/* Starts creating a cluster from a snapshot, as when restoring a backup. Fails
- * with EEXIST if the directory already holds data. The caller must then:
+/* Prepares an unused directory for restoring a backup. Fails with EEXIST if the
+ * directory already holds data. To finish the restore:
  *
  *   1. Call storage_load().
  *   2. Write a snapshot with this server as the only member (snapshot_files.h).
  *   3. Store the new cluster id, by calling storage_join_cluster().
  *
- * After a crash before step 3, the next startup undoes these steps. The new id
- * is not permanent until you call storage_finalize_cluster_id(). */
+ * After a crash before step 3, the next startup undoes these steps. The
+ * restored server can still move to another cluster, until you call
+ * storage_finalize_cluster_id(). */
 int storage_bootstrap_from_snapshot(struct storage *s,
                                     struct storage_error *error);
 
-/* Makes the cluster id permanent, so that this server can no longer leave the
- * cluster for another. Call this before sending any response that relies on the
- * server staying in the cluster. The change is durable on return, and further
- * calls do nothing.
+/* Makes this server stay in its cluster for good. Until then, the server of a
+ * new cluster can be added to another one, which erases its log. So call this
+ * before acknowledging a write or adding a member.
  *
- * The Raft node's thread may call this while the writer thread runs. If the
- * call fails, the server must stop. */
+ * The change is durable on return, and further calls do nothing. The Raft
+ * node's thread may call this while the writer thread runs. If the call fails,
+ * the server must stop. */
 int storage_finalize_cluster_id(struct storage *s, struct storage_error *error);
 
 /* Durably moves this server to the cluster `cluster_id`, discarding its log,
@@ -206,15 +207,16 @@ int storage_switch_cluster(struct storage *s, uint64_t cluster_id,
  *   1. Call storage_force_new_cluster().
  *   2. Call storage_load(), unless the storage is already loaded.
  *   3. Write a snapshot with this server as the only member (snapshot_files.h).
- *   4. Make the log start after that snapshot: queue a log reset through
- *      storage_interface(), then call storage_write_queued().
+ *   4. Discard the old log: call the reset() callback of storage_interface()
+ *      with the snapshot's index and term, then call storage_write_queued().
  *   5. Call storage_new_cluster_ready().
  *
- * After a crash, start again at step 1. If you skip that step, storage_load()
- * fails with STORAGE_EIO and an errno_value of 0. */
+ * After a crash, start again at step 1. Until you do, storage_load() fails with
+ * STORAGE_EIO and an errno_value of 0. */
 
 /* Starts turning this directory into a new cluster, by durably storing a new
- * cluster id. The writer thread must not be running.
+ * cluster id. storage_new_cluster_ready() finishes the job. The writer thread
+ * must not be running.
  *
  * Fails with EINVAL, changing nothing, if the directory has no cluster, or if
  * cluster_id is 0 or the old id. */

@@ -45,9 +45,9 @@ struct record {
     uint32_t length;                 /* the payload's length in bytes */
     uint32_t payload_crc;
     uint32_t segment;
-    /* How much of the segment file had been fsynced when this record was
-     * written, in bytes. Startup treats invalid data before this offset as
-     * corruption, not as an interrupted write. */
+    /* How many bytes of the segment file had been fsynced when this record was
+     * written. A crash cannot damage fsynced data. So if an earlier record
+     * within those bytes is invalid, startup reports corruption. */
     uint32_t durable;
     raft_term term;
     raft_index index;
@@ -84,9 +84,9 @@ struct segment {
     struct disk_file file;
     /* The segment's number, from 1; 0 if no segment is open yet. */
     uint32_t number;
-    /* A random seed for the checksum of each record header. Without it, a
-     * client could store bytes that look like a valid record, and mislead crash
-     * recovery. */
+    /* A random seed for the checksum of each record header. After a crash,
+     * startup searches the end of the file for headers, even inside clients'
+     * data. Clients do not know the seed, so they cannot forge a header. */
     uint32_t salt;
     uint32_t end;    /* the file offset for the next record */
     uint32_t synced; /* the file is durable up to this offset */
@@ -177,11 +177,12 @@ bool wal_compact_one(struct storage *s);
  * startup. */
 int wal_remove_other_segments(struct storage *s, uint32_t first, uint32_t last,
                               struct storage_error *error);
-/* Sets *number to the oldest log file that must be loaded, or to 0 if there is
- * no log.
+/* Finds the oldest log file that must be loaded, and stores its number in
+ * *number. Stores 0 if there is no log.
  *
- * Fails if a file's header is corrupt or entries are missing. *number is then
- * the file where the problem showed, or 0 if skipping files cannot help. */
+ * Fails if a file's header is corrupt or entries are missing. The caller should
+ * then pass *number to wal_skip_corrupt(). It is the file at which the damage
+ * was found, or 0 if disaster recovery cannot work around the damage. */
 int wal_find_first_segment(struct storage *s, uint32_t *number,
                            struct storage_error *error);
 /* Call this when the log file with this `number` cannot be loaded. Normally it

@@ -268,9 +268,10 @@ int wal_skip_corrupt(struct storage *s, uint32_t number,
     if (number == 0 || rescue_skip(s, error) != 0) {
         return -1;
     }
-    /* If the snapshot covers the damaged part of the log, we can start after it
-     * and lose nothing. The damage is in file `number` or in a gap just before
-     * it. So try starting at that file, then at the next. */
+    /* First try to load only the log files after the damage. That loses nothing
+     * if the snapshot covers all earlier entries. We try file `number` in case
+     * an older file is missing, and the next file in case `number` itself is
+     * corrupt. */
     for (uint32_t at = number; at <= number + 1; at++) {
         if (at > s->first_segment && can_begin_at(s, at)) {
             s->first_segment = at;
@@ -280,13 +281,14 @@ int wal_skip_corrupt(struct storage *s, uint32_t number,
     if (d->ops->list(d->ops->self, d->directory, note_number, &search) != 0) {
         return -1;
     }
-    /* We cannot start after the damage, so end the log before it. Drop the log
-     * file that failed to load, and all newer ones. */
+    /* Log file `number` could not be loaded, and skipping it would leave a gap
+     * between the snapshot and the log. So keep only the older files, and drop
+     * this file and all newer ones. */
     s->first_segment = 0;
     s->last_segment = search.found;
-    /* Loading expects the log to reach file durable_segment, and reports
-     * corruption otherwise. Turn that check off, since we have just dropped the
-     * newest files on purpose. */
+    /* Forget which log file was last known to be fsynced. We may have just
+     * dropped that file along with the corrupt data, and loading would report
+     * it as missing. */
     s->durable_segment = 0;
     return 0;
 }

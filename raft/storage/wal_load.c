@@ -193,10 +193,11 @@ static void replay_record(struct loaded_wal *loaded,
     loaded->record_count++;
     if (record->type == RECORD_TRUNCATE &&
         record->index < loaded->first_index) {
-        /* Suppose that compaction left only the log files from index 100 on,
-         * and this record deletes entries from 90 on. Then all entries loaded
-         * so far are gone, and the next one has index 90. The snapshot covers 1
-         * to 89. */
+        /* This truncation reaches back into a log file that compaction has
+         * since deleted. Suppose that the oldest remaining file starts at index
+         * 100, and a leader later overwrote the entries from 90 on. Then we
+         * drop everything loaded so far, and continue at 90. The snapshot
+         * covers the earlier entries. */
         loaded->first_index = record->index;
         loaded->count = 0;
     } else if (record->type == RECORD_TRUNCATE) {

@@ -26,9 +26,10 @@ bool segment_reader_is_corrupt(const struct segment_reader *reader)
     return false;
 }
 
-/* Returns true if the log is known to have been fsynced beyond the reader's
- * position. The evidence is an fsync position saved in the "term" file or in a
- * later log record. */
+/* Returns true if the log had been fsynced beyond the reader's position.
+ * Invalid data there is then corruption, not an interrupted write. For this
+ * purpose, every log record notes how much was fsynced, as does the file that
+ * stores the term and vote. */
 static bool is_named_durable(const struct storage *s,
                              const struct segment_reader *reader)
 {
@@ -65,9 +66,9 @@ static void note_torn(struct storage_torn_tail *torn,
     torn->byte_count = end - reader->at;
 }
 
-/* Truncates the log file after its last valid record, to remove the remains of
- * an interrupted write. Those remains may include intact records, which a later
- * startup could replay by mistake. */
+/* Truncates the log file at its first invalid record. A disk may write sectors
+ * in any order, so a crash can leave intact records after the invalid one. If
+ * they stayed, a later startup could replay them by mistake. */
 static int truncate_tail(struct disk *d, struct segment *segment,
                          const struct segment_reader *reader,
                          struct storage_error *error)
