@@ -87,10 +87,12 @@ static int respond_to_civetweb_error(struct mg_connection *connection,
 
     start_request(&request, connection);
     if (strcmp(message, "Malformed message") == 0) {
-        respond_error(&request, 431,
-                      "the request head does not end, within 16 KiB or in "
-                      "time, or holds control characters (a tab is one): send "
-                      "complete headers of at most 16 KiB, without tabs");
+        respond_error(
+            &request, 431,
+            "the request head does not end, within 16 KiB or in time, or holds "
+            "control characters (a tab is one): the HTTP headers were too "
+            "long, arrived too slowly, or contained a control character. Send "
+            "at most 16 KiB of headers, without tabs");
     } else if (status == 411) {
         respond_error(&request, 400, "Content-Length must be a number");
     } else if (encoding != NULL && strcasecmp(encoding, "chunked") != 0) {

@@ -279,9 +279,9 @@ int respond_redirect(struct http_request *request, const char *leader_http)
         "nothing was done: this server is not the leader; the leader is at "
         "http://%s (%s)",
         leader_http,
-        request->auth_enabled
-            ? "use curl --location-trusted to resend your access token there"
-            : "curl -L follows the redirect");
+        request->auth_enabled ? "curl --location-trusted follows the redirect "
+                                "with your access token"
+                              : "curl -L follows the redirect");
     const int status = send_error(
         request, &(struct http_response){.status = 307, .location = location},
         detail);
@@ -350,8 +350,9 @@ int respond_failure(struct http_request *request,
         return respond_error(
             request, 409,
             reason_or(outcome,
-                      "another such request is under way: nothing was done; "
-                      "try again when the earlier request has finished"));
+                      "another such request is under way: nothing was done, "
+                      "because a conflicting administrative request is in "
+                      "progress; try again when it has finished"));
     case REQUEST_UNREACHABLE:
         return respond_error(
             request, 502,
@@ -363,14 +364,15 @@ int respond_failure(struct http_request *request,
         return respond_error(
             request, 503,
             reason_or(outcome,
-                      "it was tried, and given up: the server could not "
-                      "complete the request, and nothing changed"));
+                      "it was tried, and given up: the server started your "
+                      "request but could not complete it. Nothing changed"));
     case REQUEST_DONE:
         /* Unreachable, because this function is called only for failed
          * requests. If a bug leads here, the client gets a 500. */
         break;
     }
-    return respond_error(request, 500,
-                         "an outcome nobody expects: this is a bug in the "
-                         "server; please report it");
+    return respond_error(
+        request, 500,
+        "an outcome nobody expects: your request ended with a result that the "
+        "server cannot handle. Please report this bug");
 }

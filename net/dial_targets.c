@@ -91,9 +91,9 @@ static void retarget(struct net *net, struct net_peer *peer,
     net_switch_retarget(net, peer, target);
     peer->target = *target;
     if (is_other) {
-        net_peer_fail(
-            net, peer,
-            "a server with a different id is now expected at this address");
+        net_peer_fail(net, peer,
+                      "disconnected, because this address now belongs to a "
+                      "member with a different server id");
     }
 }
 

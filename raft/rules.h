@@ -30,7 +30,7 @@ enum raft_rule_kind {
 #define RAFT_RULES(X) \
   X(PS_1,  "Fig2:PS.1",  GUARD, "A server writes current_term, voted_for and its log to stable storage before it responds.") \
   X(PS_2,  "Fig2:PS.2",  ACT,   "A candidate counts its own vote only once it is on disk. (Our addition to Figure 2.)") \
-  X(PS_3,  "Fig2:PS.3",  ACT,   "A leader counts itself only for entries on its own disk. (Dissertation 10.2.1, not Figure 2.)") \
+  X(PS_3,  "Fig2:PS.3",  ACT,   "A leader counts toward an entry's majority only once the entry is on its own disk. (Dissertation 10.2.1, not Figure 2.)") \
   X(ALL_1, "Fig2:ALL.1", ACT,   "Entries up to commit_index are applied to the state machine, in order.") \
   X(ALL_2, "Fig2:ALL.2", GUARD, "A server that sees a higher term in any message adopts that term and becomes a follower.") \
   X(FLW_1, "Fig2:FLW.1", ACT,   "A server responds to requests from candidates and leaders.") \
@@ -60,11 +60,11 @@ enum raft_rule_kind {
   X(MB_1,  "Sec6:MB.1",  ACT,   "A server uses the latest configuration in its log, whether or not it is committed.") \
   X(MB_2,  "Sec6:MB.2",  GUARD, "A leader starts a membership change only after committing the previous change and an entry of its own term.") \
   X(MB_3,  "Sec6:MB.3",  ACT,   "New servers receive the log as non-voting learners until they have caught up.") \
-  X(MB_4,  "Sec6:MB.4",  GUARD, "Learners become voters only after a catch-up round shorter than an election timeout (dissertation 4.2.1).") \
+  X(MB_4,  "Sec6:MB.4",  GUARD, "A learner becomes a voter only once it can fetch its missing entries within an election timeout (dissertation 4.2.1).") \
   X(MB_5,  "Sec6:MB.5",  ACT,   "The leader appends C_old,new. In joint consensus, decisions need majorities of both configurations.") \
   X(MB_6,  "Sec6:MB.6",  GUARD, "The leader appends C_new only after C_old,new is committed.") \
   X(MB_7,  "Sec6:MB.7",  GUARD, "A leader that is not in C_new steps down once C_new is committed.") \
-  X(MB_8,  "Sec6:MB.8",  GUARD, "A server that believes a current leader exists ignores RequestVote, including its term.") \
+  X(MB_8,  "Sec6:MB.8",  GUARD, "A server that believes a current leader exists ignores RequestVote, and does not adopt the request's term.") \
   X(MB_9,  "Sec6:MB.9",  ACT,   "The leader removes the learners that a failed or interrupted membership change added. (Not in the paper.)") \
   X(SN_1,  "Sec7:SN.1",  ACT,   "Once a snapshot is durable, the entries it covers may be deleted. Its last index and term are kept.") \
   X(SN_2,  "Sec7:SN.2",  GUARD, "If a follower needs an entry that has been compacted, the leader sends its snapshot.") \
@@ -90,7 +90,7 @@ enum raft_rule_kind {
   X(LS_1,  "D6.4:LS.1",  GUARD, "A leader serves reads without heartbeats only during a lease: a majority's promise to elect no one else.") \
   X(LS_2,  "D6.4:LS.2",  ACT,   "A restarted server waits before voting, in case it had promised a leader a read lease. (Not in the paper.)") \
   X(PV_1,  "D9.6:PV.1",  ACT,   "Before it increments its term, a server asks the others whether they would vote for it (PreVote).") \
-  X(PV_2,  "D9.6:PV.2",  GUARD, "A server grants a PreVote only for a term above its own and an up-to-date log, and not while saving a vote.") \
+  X(PV_2,  "D9.6:PV.2",  GUARD, "A server grants a PreVote only for a higher term and an up-to-date log. While saving a vote it grants none, to let that election finish.") \
   X(PV_3,  "D9.6:PV.3",  GUARD, "A server starts the real election only after it has pre-votes from a majority.") \
   X(FC_1,  "D10.2:FC.1", GUARD, "Flow control limits the unacknowledged entries in flight to each follower.") \
   X(ES,    "Fig3:ES",    PROPERTY, "Election Safety: at most one leader can be elected in a term.") \

@@ -86,7 +86,8 @@ static const char *parse_token(struct secrets *secrets, enum http_role role,
         return "the file has more than 64 tokens";
     }
     if (strlen(words[3]) >= sizeof acl_entry->prefix) {
-        return "a PREFIX must not be longer than 128 bytes";
+        return "the key prefix after the token must not be longer than 128 "
+               "bytes";
     }
     acl_entry->role = role;
     strcpy(acl_entry->token, words[2]);

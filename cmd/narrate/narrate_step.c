@@ -175,7 +175,8 @@ static void narrate_vote(const struct step *step)
          * (RV_1). */
         NARRATE(step, SENTENCE_MINOR,
                 "@ vote(s) for S%llu while in term %llu, although the request "
-                "is for term %llu. Raft's rules normally prevent this.",
+                "is for term %llu. This is possible only because a Raft rule "
+                "that compares terms is disabled.",
                 from, (ull)step->after->current_term, (ull)rv->asked_term);
     } else if (has_rule(step, RV_2, true)) {
         NARRATE(step, SENTENCE_MINOR, "@ vote(s) for S%llu in term %llu.", from,
@@ -195,8 +196,9 @@ static void narrate_vote(const struct step *step)
     } else if (has_rule(step, PV_2, false) &&
                rv->asked_term > step->after->current_term) {
         NARRATE(step, SENTENCE_MINOR,
-                "@ reject(s) S%llu's PreVote: a server grants no PreVote while "
-                "it is writing a vote to disk.",
+                "@ reject(s) S%llu's PreVote: a vote in the current election "
+                "is still being written to disk, and a new election would "
+                "interrupt that one.",
                 from);
     } else if (has_rule(step, RV_1, true) || has_rule(step, PV_2, false)) {
         NARRATE(step, SENTENCE_MINOR,

@@ -243,8 +243,9 @@ static const struct option_spec specs[] = {
     {.name = "empty-server",
      .argument = "PORT",
      .group = instead,
-     .help = "Run a baseline HTTP server (civetweb with an empty handler) on "
-             "this loopback port, until a signal stops it.",
+     .help = "Run an HTTP server that does no work on this loopback port, "
+             "until a signal stops it. Benchmark that server to measure the "
+             "cost of HTTP alone.",
      .type = OPTION_U32,
      .destination = &settings.empty_port,
      .min = 1,

@@ -16,8 +16,8 @@
 #define COMMANDS_HELP                                                         \
     "Commands:\n"                                                             \
     "  status                 show each member's role, term and progress\n"   \
-    "  why [INDEX]            explain what the cluster is waiting for;\n"     \
-    "                         with INDEX, why that entry is uncommitted\n"    \
+    "  why                    explain what the cluster is waiting for\n"      \
+    "  why INDEX              explain why this log entry is uncommitted\n"    \
     "  log FILE...            print the entries in a server's log-* files\n"  \
     "  member                 list the members with IDs and addresses\n"      \
     "  member add HOST:PORT   add the server with this Raft address\n"        \

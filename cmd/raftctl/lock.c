@@ -427,8 +427,9 @@ static void release_after_job(const struct ctl *c, struct lock *lock)
                        lock->key, lock->error);
     } else if (lock->state == LOCK_OURS && lock->holds_data) {
         (void)ctl_fail(c, CTL_OK,
-                       "raftctl released the lock, but cannot lock %s again "
-                       "while that key holds the value that a client wrote. "
+                       "a client stored data in the key %s while raftctl was "
+                       "using that key as a lock. The lock was released, but "
+                       "the key cannot be locked again while it holds data. "
                        "Use separate keys for locks and data",
                        lock->key);
     }

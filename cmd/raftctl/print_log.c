@@ -50,14 +50,14 @@ static int print_records(const struct ctl *c, const char *path,
     char separator[32];
 
     snprintf(separator, sizeof(separator), "\n%*s", width + 9, "");
-    fprintf(c->out,
-            "%s: segment %" PRIu32 ", starting at index %" PRIu64
-            "%s\n%*s %6s  %s\n",
-            path, reader->header.number, first,
-            reader->header.is_reset ? "; the log restarts at this index, so "
-                                      "older log files are obsolete"
-                                    : "",
-            width, "INDEX", "TERM", "ENTRY");
+    fprintf(c->out, "%s: segment %" PRIu32 ", starting at index %" PRIu64 "\n",
+            path, reader->header.number, first);
+    if (reader->header.is_reset) {
+        fputs("A snapshot replaced the whole log before this file, so older "
+              "log files are obsolete.\n",
+              c->out);
+    }
+    fprintf(c->out, "%*s %6s  %s\n", width, "INDEX", "TERM", "ENTRY");
     while (segment_reader_has_next(reader, &record)) {
         if (record.type == RECORD_TRUNCATE) {
             fprintf(c->out,

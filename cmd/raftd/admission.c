@@ -52,11 +52,12 @@ static bool all_can_read(struct raftd *raftd, struct request *write_request,
                 &raftd->server, write_request, REQUEST_UNREACHABLE,
                 protocol_version == 0
                     ? "%s is not connected, and may be too old to read this "
-                      "write: raftd must first check that every member's "
-                      "version supports this kind of write. Start that server, "
-                      "then try again"
-                    : "%s is too old to read this write: upgrade raftd on that "
-                      "server to a version that supports this kind of write",
+                      "write: sessions and transactions need a recent raftd on "
+                      "every member. Start that server so that its version can "
+                      "be checked, then try again"
+                    : "%s is too old to read this write: sessions and "
+                      "transactions need a recent raftd on every member. "
+                      "Upgrade raftd on that server, then try again",
                 member->name[0] != '\0' ? member->name : member->address);
             return false;
         }

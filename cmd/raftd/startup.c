@@ -18,10 +18,11 @@ extern const unsigned char page_html[];
 const struct server_advice raftd_advice = {
     .address_setting = "-raddr",
     .peers_setting = "--peers",
-    .to_bootstrap = "start it with -bootstrap",
+    .to_bootstrap = "start this server with -bootstrap",
     .to_join = "start this server with -join HOST:PORT (a member's HTTP "
                "address), or add it with PUT /cluster",
-    .to_add = "PUT /cluster on that cluster",
+    .to_add = "To add this server to that cluster, send PUT /cluster to one of "
+              "its members",
     .join_flag = "-join",
     .force_option = "?force",
     .corrupt = "the data directory is corrupt",

@@ -201,7 +201,8 @@ void trace_step(struct raftd *raftd, const struct raft_input *in,
 void trace_flush(struct trace *t)
 {
     if (t->on && write_all(t) && t->written - t->image_bytes > MAX_PART_BYTES) {
-        give_up(t, "the trace file is full, and the next file cannot be "
-                   "started until the server takes a snapshot");
+        give_up(t,
+                "the trace file is full. A new file must begin with a copy of "
+                "the Raft log, and no snapshot has shortened that log in time");
     }
 }

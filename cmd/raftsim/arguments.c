@@ -123,8 +123,9 @@ static void fill_specs(struct option_spec specs[SPEC_COUNT],
         {.name = "up-to",
          .argument = "TOPIC",
          .group = "Searches",
-         .help = "With --random: test only TOPIC and the topics that come "
-                 "before it in this option's list of values.",
+         .help = "With --random: limit the features tested. `logs` tests "
+                 "elections and log replication, `snapshots` adds snapshots, "
+                 "`members` adds membership changes, and `all` adds the rest.",
          .type = OPTION_ENUM,
          .destination = &arguments->up_to,
          .choices = levels,
@@ -207,8 +208,9 @@ static const char *find_conflict(const struct arguments *arguments,
     } conflict[] = {
         {cluster_plugin != NULL &&
              (arguments->explore || arguments->worlds || arguments->replay),
-         "--explore, --worlds and --replay cannot test your own state machine; "
-         "use --random or a scenario file"},
+         "this program tests the state machine passed to trial_main(), so it "
+         "does not support --explore, --worlds or --replay; use --random or a "
+         "scenario file"},
         {mode_count > 1, "choose only one mode: playing scenario files, "
                          "--random, --explore or --worlds"},
         {given->seeds && !arguments->random, "--seeds requires --random"},

@@ -20,18 +20,12 @@
 typedef unsigned long long ull;
 
 /* Each server has its own copy of the user's state machine. These three extra
- * copies apply each write before any server does. */
-enum {
-    /* This copy's results from apply() are taken as the correct ones. */
-    COPY_FIRST = CLUSTER_MAX_SERVERS,
-    /* This copy repeats the same writes, to check that apply() is
-     * deterministic. */
-    COPY_SECOND,
-    /* This copy is also queried after each entry, to check that queries do not
-     * change later results. */
-    COPY_READ,
-    COPY_COUNT
-};
+ * copies apply each write before any server does:
+ *   - COPY_FIRST: its results from apply() are taken as the correct ones.
+ *   - COPY_SECOND repeats the writes, to check that apply() is deterministic.
+ *   - COPY_READ is also queried after each entry, to check that queries do not
+ *     change later results. */
+enum { COPY_FIRST = CLUSTER_MAX_SERVERS, COPY_SECOND, COPY_READ, COPY_COUNT };
 /* The user's three callbacks whose output is compared between servers: apply(),
  * read() and wrong(). The last of these checks the user's invariants. */
 enum { OUTPUT_APPLY, OUTPUT_READ, OUTPUT_WRONG, OUTPUT_COUNT };
@@ -232,34 +226,33 @@ static void end_read_only_call(struct plugin_state *plugin_state,
 static void compare_output(struct plugin_state *plugin_state, size_t copy_index,
                            raft_index index, int callback, struct output output)
 {
-    static const char *const callback_names[] = {"apply()", "read()",
-                                                 "wrong()"};
+    static const char *const callbacks[] = {"apply()", "read()", "wrong()"};
     struct output *expected = &plugin_state->steps[index - 1].output[callback];
     const raft_index loaded = plugin_state->copies[copy_index].loaded;
 
     if (copy_index == (callback == OUTPUT_APPLY ? COPY_FIRST : COPY_READ)) {
         *expected = output;
     } else if (output.hash != expected->hash && loaded > 0) {
-        checker_fail(plugin_state->checker, "incomplete snapshot",
-                     "S%zu loaded a snapshot at entry %llu. At entry %llu, "
-                     "its %s gave \"%.40s\"; another replica gave \"%.40s\". "
-                     "Check that save() and load() keep every field.%s",
-                     copy_index + 1, (ull)loaded, (ull)index,
-                     callback_names[callback], output.text, expected->text,
-                     current_trial->machine->hold ? " Also check hold()." : "");
+        checker_fail(
+            plugin_state->checker, "incomplete snapshot",
+            "S%zu loaded a snapshot at entry %llu. At entry %llu, your "
+            "callback %s gave \"%.40s\" on that server but \"%.40s\" on "
+            "another. Check that save() and load() keep every field.%s",
+            copy_index + 1, (ull)loaded, (ull)index, callbacks[callback],
+            output.text, expected->text,
+            current_trial->machine->hold ? " Also check hold()." : "");
     } else if (output.hash != expected->hash) {
         checker_fail(
             plugin_state->checker, "nondeterministic result",
             "at entry %llu, %s gave \"%.40s\" on one replica but \"%.40s\" on "
             "another. %s",
-            (ull)index, callback_names[callback], expected->text, output.text,
+            (ull)index, callbacks[callback], expected->text, output.text,
             copy_index == COPY_READ ? "Does read() or wrong() change the state?"
             : copy_index == COPY_SECOND
                 ? "Does your code depend on a clock, a static variable or a "
                   "memory address?"
-                : "Check whether your code keeps a pointer to write->bytes, "
-                  "uses a clock or a static variable, or changes the state in "
-                  "save().");
+                : "Does your code use a write's buffer after apply() ends, use "
+                  "a clock or static variable, or change state in save()?");
     }
 }
 
@@ -309,8 +302,9 @@ static void check_reads(struct plugin_state *plugin_state, size_t copy_index,
         end_read_only_call(plugin_state, user_state, check_unchanged);
         if (wrong != NULL && copy_index == COPY_READ) {
             checker_fail(plugin_state->checker, output.text,
-                         "your check, wrong(), failed after entry %llu with no "
-                         "crash or snapshot. Look for the bug in apply()",
+                         "your invariant check (the .wrong callback) failed "
+                         "after entry %llu. Only apply() had changed this "
+                         "state, so look for the bug there",
                          (ull)index);
         }
         compare_output(plugin_state, copy_index, index, OUTPUT_WRONG, output);
@@ -528,7 +522,7 @@ static void on_loaded(struct cluster_server *server, raft_index index)
     plugin_state->running_callback = NULL;
     copy->loaded = index;
     if (loaded == NULL) {
-        checker_fail(plugin_state->checker, "a snapshot that cannot be loaded",
+        checker_fail(plugin_state->checker, "snapshot loading failed",
                      "S%zu cannot load the snapshot of entry %llu: %s. Check "
                      "that load() reads exactly what save() wrote",
                      server->server_index + 1, (ull)index, reason);

@@ -29,7 +29,7 @@ for story; do
     code=0
     "$raftsim" --format tla "$story" >"$work/Seen.tla" 2>"$work/said" || code=$?
     if [ $code -gt 1 ]; then
-        grep ': raft.tla has no ' "$work/said" || give_up "$(cat "$work/said")"
+        grep ": Raft's specification " "$work/said" || give_up "$(cat "$work/said")"
         left_out=$((left_out + 1))
         continue
     fi

@@ -81,7 +81,7 @@ const char *json_format_error(const struct json_error *error,
     const uint8_t *end = bytes + byte_count;
     const uint8_t *first = bytes + strspn((const char *)bytes, " \t\r\n");
     const uint8_t *at = error->at;
-    char place[64] = "it begins with", start[JSON_EXCERPT_BYTES];
+    char start[JSON_EXCERPT_BYTES];
 
     if (first == end) {
         return "the body must be JSON: it is empty";
@@ -92,17 +92,20 @@ const char *json_format_error(const struct json_error *error,
     if (at == NULL || at == end || error->status != 400) {
         return error->reason;
     }
-    if (at != first) {
-        (void)snprintf(place, sizeof(place), "at byte %zu, the body has",
-                       (size_t)(at - bytes) + 1);
-    }
     if (*at < ' ' || json_utf8_length(at, (size_t)(end - at)) == 0) {
         (void)snprintf(start, sizeof(start), "0x%02X", *at);
     } else {
         (void)json_excerpt(at, (size_t)(end - at), start);
     }
-    (void)snprintf(text, JSON_ERROR_BYTES, "%s: %s %s%s%s",
-                   at == first ? "the body must be JSON" : error->reason, place,
-                   describe_lookalike(at), start, shell_advice(first, at));
+    if (at == first) {
+        (void)snprintf(text, JSON_ERROR_BYTES,
+                       "the body must be JSON: it begins with %s%s%s",
+                       describe_lookalike(at), start, shell_advice(first, at));
+    } else {
+        (void)snprintf(text, JSON_ERROR_BYTES,
+                       "%s: at byte %zu, the body has %s%s%s", error->reason,
+                       (size_t)(at - bytes) + 1, describe_lookalike(at), start,
+                       shell_advice(first, at));
+    }
     return text;
 }

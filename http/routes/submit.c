@@ -162,8 +162,9 @@ int submit_command(struct http_request *request, struct kv_command command,
         return respond_error(
             request, 400,
             "Idempotency-Key is SESSION:NUMBER, with a session of PUT "
-            "/v1/session/create and a number from 1: use the session id that "
-            "this request returned, and count your writes from 1");
+            "/v1/session/create and a number from 1: the header is malformed. "
+            "Create a session first, then send its id, a colon, and the "
+            "write's sequence number");
     }
     const int status = encode_and_submit(request, &command, &result);
 
@@ -175,13 +176,14 @@ int submit_command(struct http_request *request, struct kv_command command,
     case KV_SESSION_ENDED:
         return respond_error(request, 409,
                              "the session of Idempotency-Key has ended: "
-                             "nothing was done; create a new session");
+                             "nothing was done. Create a new session, and put "
+                             "its id in the Idempotency-Key header");
     case KV_STALE_SEQUENCE:
         return respond_error(
             request, 409,
             "this session has used a higher number since: this write was not "
-            "applied, because the sequence number in its Idempotency-Key "
-            "header is out of date");
+            "applied now, because a write with a higher sequence number in its "
+            "Idempotency-Key header has already been applied");
     default:
         break;
     }

@@ -399,8 +399,8 @@ static const char *read_state(struct loaded *loaded, struct replica_file *from)
     return get_u64(from->bytes + 1) == m->state_bytes &&
                    replica_get(from, loaded->state, m->state_bytes)
                ? NULL
-               : "the saved state's size differs from state_bytes, so a "
-                 "different build of the program wrote it";
+               : "the saved state's size differs from "
+                 "replica_machine.state_bytes; another build may have saved it";
 }
 
 static void *load(void *self, const struct raft_snapshot *of,

@@ -27,14 +27,16 @@ static const struct server_advice library_advice = {
     .address_setting = "address",
     .peers_setting = ".servers",
     .to_bootstrap = "set .servers",
-    .to_join = "call replica_add() on a member of the cluster",
-    .to_add = "replica_add() on a member of that cluster",
+    .to_join =
+        "add this server by calling replica_add() on a member of the cluster",
+    .to_add = "To add this server to that cluster, call replica_add() on one "
+              "of its members",
     .corrupt = "the data directory is corrupt or was written by a different "
                "build of this program",
-    .to_recover = "if another build of this program wrote the data, run that "
-                  "build. Otherwise, if a majority of the servers still work, "
-                  "restart this server with an empty directory and call "
-                  "replica_add() on a working server",
+    .to_recover =
+        "if another build wrote this data, run that build. If the data is "
+        "corrupt and a majority of the servers work, restart this server with "
+        "an empty directory and call replica_add() on a working server",
     .if_majority_lost = "; if a majority of the servers lost their data, use "
                         "replica_force_new_cluster() on a surviving server",
     .too_few_threads = "too few threads: raise the system's limit on threads"};
@@ -181,8 +183,9 @@ static const char *check_required(const struct replica_settings *from)
                ? "the state machine must have both save() and load(), or "
                  "neither"
            : m->save == NULL && (m->clear != NULL || m->hold != NULL)
-               ? "a state machine with clear() or hold() must also have save() "
-                 "and load()"
+               ? "struct replica_machine sets .clear or .hold, so its state "
+                 "owns memory that cannot be saved byte for byte: set .save "
+                 "and .load too"
            : (from->http == NULL) != (from->http_address == NULL)
                ? "set both http and http_address, or neither"
            : strlen(from->directory) >= MAX_DIRECTORY_BYTES

@@ -67,8 +67,9 @@ static int check_machine_name(struct server *server)
         return server_fail(EXIT_CORRUPT,
                            "the data directory belongs to another program",
                            error.text,
-                           "in struct replica_settings, check .directory and "
-                           ".machine_name (the name of the state machine)");
+                           "in struct replica_settings, set .directory to this "
+                           "program's own data directory, or .machine_name to "
+                           "the name that the data was saved under");
     }
     return 0;
 }

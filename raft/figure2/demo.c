@@ -162,7 +162,7 @@ int main(void)
     run_network();
 
     puts("7. Log repair. S2 crashes, S1 restarts, and S3 is elected.");
-    puts("   S3 goes back through S1's log until the two logs match.");
+    puts("   Leader S3 lowers nextIndex for S1 until the two logs match.");
     puts("   S3 then replaces S1's uncommitted x=20 with its own entry.");
     crash(2);
     boot(1);
@@ -171,7 +171,7 @@ int main(void)
 
     puts("8. S3, the new leader, cannot yet tell that x=30 is committed.");
     puts("   S3 must first commit an entry of its own term (section 5.4.2).");
-    puts("   A client sends x=40, which becomes that entry.");
+    puts("   A client sends x=40. Committing x=40 also commits x=30.");
     on_client_command(&servers[3], 40);
     run_network();
     return 0;

@@ -219,8 +219,8 @@ int storage_switch_cluster(struct storage *s, uint64_t cluster_id,
      * that we just left. Marking the storage as failed blocks all further
      * writes to them. */
     (void)fail_io(&left, &s->disk, "",
-                  "this server has joined another cluster, so its storage must "
-                  "be closed and reopened before further use",
+                  "the open log belongs to a cluster that this server has "
+                  "left: call storage_close(), then storage_open()",
                   ESTALE);
     (void)storage_failed(s, &left);
     return 0;
@@ -289,8 +289,9 @@ int storage_new_cluster_ready(struct storage *s, struct storage_error *error)
         s->queue.byte_count > 0) {
         return fail_io(
             error, &s->disk, "identity",
-            "the new cluster is not ready to be finished: first call "
-            "storage_force_new_cluster(), load the log, and finish all writes",
+            "storage_new_cluster_ready() was called before the new cluster was "
+            "written: first call storage_force_new_cluster(), load the log, "
+            "and wait for pending disk writes",
             EINVAL);
     }
     /* Save the log's end position in the "term" file, so that startup will

@@ -73,10 +73,11 @@ snapshot_file_reread(struct snapshot_file_writer *w,
         return NULL;
     }
     if (!w->is_received) {
-        (void)fail_io(error, &w->disk, w->file.name,
-                      "snapshot_file_reread() was given this server's own "
-                      "snapshot, but needs one received from a leader",
-                      EINVAL);
+        (void)fail_io(
+            error, &w->disk, w->file.name,
+            "snapshot_file_reread() reads back a snapshot received from a "
+            "leader, but the caller passed a snapshot that this server created",
+            EINVAL);
         return NULL;
     }
     return snapshot_check_received(w, error) == 0

@@ -179,10 +179,11 @@ static int fail_missing_entries(struct storage *s, uint32_t number,
         const size_t length = strlen(s->corrupt_snapshot.text);
 
         *error = s->corrupt_snapshot;
-        (void)snprintf(error->text + length, sizeof(error->text) - length,
-                       "; the log starts at index %llu, and the earlier "
-                       "entries were only in this corrupt snapshot",
-                       (unsigned long long)header->first_index);
+        (void)snprintf(
+            error->text + length, sizeof(error->text) - length,
+            "; the entries before index %llu cannot be loaded, because this "
+            "server's only copy of them was in that corrupt snapshot file",
+            (unsigned long long)header->first_index);
         return -1;
     }
     if (header->is_reset || number == 1) {

@@ -33,7 +33,7 @@ like "twice in the list" "$(<"$work/refused")" "*\"$otherwise is a server that t
 list each server only once\"*"
 like "instead of the one it has" "$(<"$work/refused")" \
     "*\"at $otherwise is a member that has another address: \
-to move a member, remove it first, then add it at its new address\"*"
+that server is already in the cluster under a different address. To move it, remove it first, then add it at its new address\"*"
 kill_node 2
 start_alone 2 # as before: what it has joined counts, not how it is started
 wait_until 10 is_ready 2 || fail "node 2 does not come back"

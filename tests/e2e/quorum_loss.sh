@@ -69,10 +69,10 @@ would be this server, at
 What may be lost:
 - Every write that the other members acknowledged but this server did not receive.
   This server cannot tell how many there are.
-Which failed writes may take effect:
+Forcing a new cluster may also apply writes that seemed to fail:
 - Uncommitted entries in this server's log become committed.
   Their clients received an error (HTTP status 503 or 504).
-What cannot be undone:
+Forcing a new cluster cannot be undone:
 - The other members' data directories cannot be used in the new cluster.
   Empty those directories before you add the servers.
 If you can restart a majority of the members, do not force a new cluster.
@@ -84,7 +84,7 @@ paper, section 5.4.1). This directory has:
 
     last term *, last index *
 
-Nothing was changed. To proceed, run this on the chosen directory only:
+Nothing was changed. To recover from this directory and no other, run:
 
     raftd --force-new-cluster --confirm-data-loss "
 best='' best_term=0 best_index=0

@@ -54,7 +54,7 @@ says 0:ok lock 'a "b"\/é?' echo ok
 
 # ---- Data in the lock's key is never overwritten -----------------------------
 
-says '0:*cannot lock written again while that key holds the value*' lock written raftctl put written 1
+says '0:*stored data in the key written *cannot be locked again*' lock written raftctl put written 1
 says 0:1 get written
 
 hold late :

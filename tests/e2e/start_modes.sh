@@ -198,7 +198,7 @@ place 7
 start 7 "$RAFTD" -id node7 -raddr "${raft[7]}" -haddr "${http[7]}"
 wait_until 10 is_up 7 || fail "node 7 is not up"
 blank 7 || fail "node 7 is in a cluster"
-wait_until 5 says 7 'waiting_for="no cluster has added this server yet: start this server with -join' || fail "it waits for nothing"
+wait_until 5 says 7 'waiting_for="no cluster has added this server yet: to join an existing cluster, start this server with -join' || fail "it waits for nothing"
 passed=$((passed + 2))
 stop_node 7
 same "exit code of one that waits" "$code" 0

@@ -102,7 +102,7 @@ next=\"give an address of this machine, and a free port that this user is allowe
 run_raftd -haddr "$host:0" -raddr "$host:0" "$work/file"
 same "a directory that is a file: exit code" "$code" 74
 like "a directory that is a file: names it" "$said" "*\"can't use the directory\"*$work/file*\
-next=\"check its path, permissions and free space\"*"
+next=\"check the data directory's path, permissions and free space\"*"
 ln -s one "$work/link"
 run_raftd -haddr "$host:0" -raddr "$host:0" "$work/link"
 same "a link to a directory: exit code" "$code" 74
@@ -136,7 +136,7 @@ same "lines on flags that nobody gave" \
     "$(grep -c 'the server stays in that cluster' "${log[1]}" || true)" 0
 place 2
 peers=${raft[2]},${raft[1]} start_node 2
-noticed() { grep -q 'a cluster, which must add this server' "${log[2]}"; }
+noticed() { grep -q 'a cluster. To add this server to that cluster' "${log[2]}"; }
 wait_until 10 noticed || fail "a stranger founds beside another cluster"
 ! grep -q 'msg="bootstrapped' "${log[2]}" || fail "a stranger founded"
 passed=$((passed + 1))

@@ -45,7 +45,7 @@ while read -r bug seed message; do
     like "$bug: raftsim describes the failure" "$code $output" \
         "0 *state machine reported: ${message%%:*}*"
 done <<'END'
-keeps          1  nondeterministic result: *write->bytes
+keeps          1  nondeterministic result: *buffer after apply() ends
 rand           1  rand() in apply():
 static         1  nondeterministic result: *a static variable or
 long-answer    1  buffer overflow: apply() wrote past
@@ -57,12 +57,12 @@ wrong-changes  1  state changed outside apply(): wrong() modified
 save-changes   3  state changed outside apply(): save() modified
 read-counts    1  state changed outside apply(): two identical calls of read()
 read-clears    1  nondeterministic result: *Does read()
-forgets-read   6  incomplete snapshot: *its read() gave
-forgets-answer 6  incomplete snapshot: *its apply() gave
+forgets-read   6  incomplete snapshot: *your callback read() gave
+forgets-answer 6  incomplete snapshot: *your callback apply() gave
 hold-shares    18 incomplete snapshot: *hold()
-short          6  a snapshot that cannot be loaded:
+short          6  snapshot loading failed:
 save-fails     3  snapshot failed: save() returned false
-wrong          1  three items: your check, wrong(), failed after entry
+wrong          1  three items: your invariant check (the .wrong callback) failed after entry
 END
 like "a scenario shows the generated writes" "$output" '*is your write "push ?x23*'
 
@@ -75,7 +75,7 @@ like "save() without load() is rejected" \
     "$code $output" "64 *both .save and .load or neither"
 try bank --explore
 like "a mode that would ignore the state machine is rejected" \
-    "$code $output" "64 *cannot test your own state machine*"
+    "$code $output" "64 *does not support --explore, --worlds or --replay*"
 
 wait "${searches[@]}"
 for correct in pointers plain hold bank; do

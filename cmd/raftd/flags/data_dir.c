@@ -67,8 +67,8 @@ static int check_name(const struct setting *directory)
     }
     if (has_control) {
         flags_fail(0,
-                   "%s '%s' has a control character in its name, but is used "
-                   "because it already holds data",
+                   "%s '%s' has a control character in its name. raftd accepts "
+                   "this name only because the directory already holds data",
                    directory->from, name);
         flags_fail(0,
                    "to fix the directory's name, stop this server and run: mv "

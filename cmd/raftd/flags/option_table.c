@@ -23,9 +23,9 @@ static const char auth[] = "Authentication";
 static const char first_cluster[] = "Creating or joining a cluster";
 static const char majority_lost[] = "Recovering from quorum loss";
 static const char raft_example[] =
-    "Environment variables of raft-example, a server that raftd can replace";
+    "Variables that raftd reads to replace the third-party server raft-example";
 static const char raft_kv[] =
-    "Environment variables of raft-kv, a server that raftd can replace";
+    "Variables that raftd reads to replace the third-party server raft-kv";
 
 static const struct option_choice level_choices[] = {
     {"stale", READ_LEVEL_STALE},
@@ -70,8 +70,8 @@ static const struct option_spec specs[] = {
     {.name = "bind",
      .argument = "HOST:PORT",
      .group = who,
-     .help = "Listen for Raft traffic on this address, like --raddr. Also "
-             "serve HTTP on HOST, unless --haddr gives another address.",
+     .help = "Listen for Raft traffic on HOST:PORT. Unlike --raddr, this "
+             "option also makes HOST the default host for HTTP.",
      .type = OPTION_STRING,
      .destination = &given.raw_flags.bind},
     {.name = "datadir",
@@ -180,7 +180,8 @@ static const struct option_spec specs[] = {
      .argument = "LEVEL",
      .group = "Clients",
      .help = "Use this consistency level for reads without a level= parameter. "
-             "The Consul API (/v1) ignores a setting of `stale`.",
+             "If this option is `stale`, reads through the Consul API (/v1) "
+             "still default to `consistent`.",
      .type = OPTION_ENUM,
      .environment = "RAFTD_DEFAULT_LEVEL",
      .destination = &given.options.default_level,
@@ -189,9 +190,9 @@ static const struct option_spec specs[] = {
     {.name = "max-value-bytes",
      .argument = "BYTES",
      .group = "Clients",
-     .help = "Reject values larger than this size. Transactions have a "
-             "separate limit of 512KiB per request. Setting this option above "
-             "1MiB also raises that limit.",
+     .help = "Reject values larger than this size. A transaction request is "
+             "limited to 512KiB in total. If you raise this option above its "
+             "default, a transaction may also hold one value of this size.",
      .type = OPTION_BYTES,
      .environment = "RAFTD_MAX_VALUE_BYTES",
      .destination = &given.options.max_value_bytes,
@@ -307,8 +308,8 @@ static const struct option_spec variables[] = {
          "Listen for Raft traffic on this host [default:\t127.0.0.1]."),
     TEXT(RAFT_NODE_ID, "NAME", raft_example, "Same as --id."),
     TEXT(RAFT_VOL_DIR, "DIRECTORY", raft_example,
-         "Use this data directory. Like every RAFT_ variable, this one makes "
-         "the server create a new cluster if its data directory is empty."),
+         "Use this data directory. Setting RAFT_VOL_DIR, or any RAFT_ variable "
+         "above, also turns on --bootstrap by default."),
     TEXT(BIND, "HOST:PORT", raft_kv,
          "Same as --bind [default:\t127.0.0.1:3000]."),
     TEXT(PORT, "NUMBER", raft_kv,
@@ -329,44 +330,50 @@ static const struct option_spec variables[] = {
 static const struct option_program raftd = {
     .name = "raftd",
     .synopsis = "[OPTIONS] [DIRECTORY]",
-    .about =
-        "One server of a replicated key-value store. The server keeps its data "
-        "in DIRECTORY, which defaults to ./raftd-NAME. The first start, with "
-        "an empty directory, decides the server's cluster. With --join, the "
-        "server asks an existing cluster to add it. With --peers, it forms a "
-        "cluster with exactly those servers. Without those two options, "
-        "--bootstrap or a DIRECTORY argument creates a single-server cluster. "
-        "In all other cases, the server waits to be added. A server that is "
-        "asking or waiting joins whichever cluster adds it first. On later "
-        "starts, the server stays in its cluster. The one exception is a "
-        "server that created a single-server cluster and holds no data: it "
-        "still obeys --join.",
-    .notes = "Precedence:\n"
-             "  Flags override environment variables.\n"
-             "  RAFTD_ variables override the variables of raft-example and "
-             "raft-kv.\n"
-             "  Conflicting values in two flags, or in two such variables, are "
-             "an error.\n"
-             "  The server logs which variables it used.\n"
-             "\n"
-             "Replacing raft-kv, another key-value server:\n"
-             "  With --bind, --datadir or a raft-kv variable, raftd uses "
-             "raft-kv's defaults.\n"
-             "  It also prints \"[DEBUG] state=Leader leader=HOST:PORT\" to "
-             "stderr every 2 s.\n"
-             "\n"
-             "Signals:\n"
-             "  TERM and INT transfer leadership and stop the server within 5 "
-             "seconds.\n"
-             "  A second TERM or INT stops the server immediately.\n"
-             "  HUP reloads the --secrets file.\n"
-             "  USR1 logs the server's state.\n"
-             "\n"
-             "Exit codes:\n"
-             "  0 clean shutdown, 64 usage error, 69 port or data directory in "
-             "use,\n"
-             "  74 unusable data directory or disk failure, 76 corrupt data,\n"
-             "  78 configuration error, 134 internal error (a bug in raftd).\n",
+    .about = "One server of a replicated key-value store. The server keeps its "
+             "data in DIRECTORY, which defaults to ./raftd-NAME. The options "
+             "of the first start decide which cluster the server belongs to; "
+             "see \"First start\" below.",
+    .notes =
+        "First start, with an empty data directory (the first matching line "
+        "applies):\n"
+        "  With --join, the server asks an existing cluster to add it.\n"
+        "  With --peers, the server forms a cluster with exactly the listed "
+        "servers.\n"
+        "  With --bootstrap, the server creates a single-server cluster.\n"
+        "  If you type a DIRECTORY argument, the server also creates one.\n"
+        "  Otherwise, the server waits for a cluster to add it.\n"
+        "  A server that is asking or waiting joins whichever cluster adds it "
+        "first.\n\n"
+        "Later starts:\n"
+        "  The server stays in its cluster, whatever the options say.\n"
+        "  Only a self-created single-server cluster without data still obeys "
+        "--join.\n\n"
+        "Precedence:\n"
+        "  Flags override environment variables.\n"
+        "  RAFTD_ variables override the other variables listed above.\n"
+        "  Two flags that conflict are an error.\n"
+        "  Two non-RAFTD_ variables that conflict are also an error.\n"
+        "  The server logs which variables it used.\n"
+        "\n"
+        "Replacing raft-kv, another key-value server:\n"
+        "  With --bind, --datadir or a raft-kv variable, raftd uses raft-kv's "
+        "defaults.\n"
+        "  It also prints \"[DEBUG] state=Leader leader=HOST:PORT\" to stderr "
+        "every 2 s.\n"
+        "\n"
+        "Signals:\n"
+        "  TERM and INT transfer leadership and stop the server within 5 "
+        "seconds.\n"
+        "  A second TERM or INT stops the server immediately.\n"
+        "  HUP reloads the --secrets file.\n"
+        "  USR1 logs the server's state.\n"
+        "\n"
+        "Exit codes:\n"
+        "  0 clean shutdown, 64 usage error, 69 port or data directory in "
+        "use,\n"
+        "  74 unusable data directory or disk failure, 76 corrupt data,\n"
+        "  78 configuration error, 134 internal error (a bug in raftd).\n",
     .specs = specs,
     .spec_count = sizeof specs / sizeof specs[0],
     .variables = variables,
@@ -403,12 +410,12 @@ static void warn_of_quotes(void)
             continue;
         }
         if (value == given.raw_flags.id.value) {
-            flags_fail(
-                0,
-                "warning: environment variable %s=%s: the quotes are "
-                "part of this server's name. Removing them also changes the "
-                "default data directory; this server's data is in %s",
-                *name, value, given.options.server.directory);
+            flags_fail(0,
+                       "warning: environment variable %s=%s: the quotes are "
+                       "part of this server's name. The default data directory "
+                       "is named after the server, so if you remove the "
+                       "quotes, tell raftd to keep using %s",
+                       *name, value, given.options.server.directory);
         } else if (value == given.options.trace) {
             flags_fail(0,
                        "warning: environment variable %s=%s: the quotes are "

@@ -415,8 +415,8 @@ static int check_force(const struct raw_flags *s, struct raftd_options *options)
     }
     if (other != NULL) {
         return flags_fail(EXIT_USAGE,
-                          "%s cannot be used with %s, because it creates a new "
-                          "cluster with only this server",
+                          "%s creates a new cluster with only this server, so "
+                          "it cannot be used with %s",
                           mode, other);
     }
     if (options->raft_advertise_given &&

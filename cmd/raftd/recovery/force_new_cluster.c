@@ -62,8 +62,8 @@ static void report_damage(const struct recovered_state *recovered_state,
                 "\nCORRUPT DATA: the new cluster will not include the corrupt "
                 "data listed below.\n"
                 "Log entries before the corruption are kept.\n"
-                "Later entries are lost, unless a snapshot fills the gap "
-                "before them.\n"
+                "Later entries are kept only if a snapshot covers all the "
+                "corrupt entries.\n"
                 "%s",
                 recovered_state->left_out);
     }

@@ -71,8 +71,8 @@ void recovery_report_state(const struct recovered_state *recovered_state,
     fprintf(out, "term        %" PRIu64 "\n", recovered_state->current_term);
     report_log(recovered_state, out);
     fprintf(out,
-            "members     are taken from this server's latest configuration, "
-            "log entry %" PRIu64 ":\n",
+            "members     The old cluster had these members, according to log "
+            "entry %" PRIu64 ":\n",
             recovered_state->config.index);
     for (size_t slot = 0; slot < recovered_state->config.member_count; slot++) {
         print_member(recovered_state, slot, out);
@@ -118,10 +118,10 @@ void recovery_report_losses(const struct recovered_state *recovered_state,
                  "  This server cannot tell how many there are.\n");
     report_role(recovered_state, out);
     fprintf(out,
-            "Which failed writes may take effect:\n"
+            "Forcing a new cluster may also apply writes that seemed to fail:\n"
             "- Uncommitted entries in this server's log become committed.\n"
             "  Their clients received an error (HTTP status 503 or 504).\n"
-            "What cannot be undone:\n"
+            "Forcing a new cluster cannot be undone:\n"
             "- The other members' data directories cannot be used in the new "
             "cluster.\n"
             "  Empty those directories before you add the servers.\n"
@@ -143,8 +143,8 @@ void recovery_report_dry_run(const struct recovered_state *recovered_state,
             "    last term %" PRIu64 ", last index %" PRIu64 "\n\n",
             recovered_state->last_term, recovered_state->last_index);
     fprintf(out,
-            "Nothing was changed. To proceed, run this on the chosen directory "
-            "only:\n\n"
+            "Nothing was changed. To recover from this directory and no other, "
+            "run:\n\n"
             "    raftd --force-new-cluster --confirm-data-loss%s%s %s\n",
             options->raft_advertise_given ? " --raft-advertise " : "",
             options->raft_advertise_given ? options->server.raft_advertise : "",
@@ -162,7 +162,8 @@ void recovery_report_done(const struct recovered_state *recovered_state,
     }
     fprintf(out,
             "new cluster %016" PRIx64 "\n"
-            "new log     starts after index %" PRIu64 ", term %" PRIu64 "\n"
+            "new log     The new cluster's entries will follow index %" PRIu64
+            ", term %" PRIu64 "\n"
             "members\n",
             recovered_state->identity.cluster_id, config->index,
             recovered_state->last_term);

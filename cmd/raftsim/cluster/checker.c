@@ -128,13 +128,14 @@ static bool check_commit_index(struct checker *checker,
         current->commit_index <= current->last_index) {
         return true;
     }
-    checker_fail(checker, "commit_index",
-                 current->commit_index > current->last_index
-                     ? "S%llu moved its commit index from %llu to %llu, past "
-                       "the end of its log"
-                     : "S%llu moved its commit index from %llu to %llu",
-                 (ull)previous->id, (ull)previous->commit_index,
-                 (ull)current->commit_index);
+    checker_fail(
+        checker, "commit_index",
+        current->commit_index > current->last_index
+            ? "S%llu moved its commit index from %llu to %llu, past "
+              "the end of its log"
+            : "S%llu moved its commit index backward, from %llu to %llu",
+        (ull)previous->id, (ull)previous->commit_index,
+        (ull)current->commit_index);
     return false;
 }
 

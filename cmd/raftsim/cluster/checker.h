@@ -89,7 +89,7 @@ void checker_send(struct checker *checker, size_t server_index,
 
 /* Checks that the sender of `m` has saved its term, vote and log, as Figure 2
  * requires (rule Fig2:PS.1). Returns NULL if so. Otherwise returns a static
- * string that names what is unsaved, such as "its vote".
+ * clause that says what the sender has not saved.
  *
  * `core` is the sender's Raft state, or NULL if unavailable. */
 const char *checker_missing_on_disk(const struct sim_disk *disk,

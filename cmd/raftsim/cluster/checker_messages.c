@@ -88,7 +88,8 @@ const char *checker_missing_on_disk(const struct sim_disk *disk,
     const raft_server_id vote = vote_in(m);
 
     if (m->needs_write > disk->done) {
-        return "its earlier changes to the term, vote or log";
+        return "the sender had not yet saved its latest term, vote or log "
+               "changes to disk";
     }
     if (disk->current_term > m->term) {
         /* The message is from an older term than the one saved on disk. Any
@@ -98,15 +99,16 @@ const char *checker_missing_on_disk(const struct sim_disk *disk,
     }
     if ((is_reply(m) || vote != RAFT_NO_SERVER) &&
         disk->current_term < m->term) {
-        return "its term";
+        return "the sender had not yet saved its term to disk";
     }
     if (vote != RAFT_NO_SERVER && disk->voted_for != vote) {
-        return "its vote";
+        return "the sender had not yet saved its vote to disk";
     }
     if (m->type == RAFT_APPEND_ENTRIES_RESULT &&
         m->append_entries_result.success &&
         !acknowledged_is_on_disk(disk, core, m)) {
-        return "the entries it acknowledges";
+        return "the sender acknowledged entries that it had not yet saved to "
+               "disk";
     }
     if (m->type == RAFT_INSTALL_SNAPSHOT_RESULT &&
         m->install_snapshot_result.installed &&
@@ -114,7 +116,8 @@ const char *checker_missing_on_disk(const struct sim_disk *disk,
             disk->snapshot.meta.last_index &&
         m->install_snapshot_result.last_included_index >
             sim_disk_last_index(disk)) {
-        return "the snapshot it acknowledges";
+        return "the sender acknowledged a snapshot that it had not yet saved "
+               "to disk";
     }
     return NULL;
 }
@@ -196,10 +199,9 @@ void checker_send(struct checker *checker, size_t server_index,
             checker_missing_on_disk(server->disk, server->core, message);
 
         if (missing != NULL) {
-            checker_fail(
-                checker, "Fig2:PS.1",
-                "S%llu sent a message to S%llu before saving %s to disk",
-                (ull)message->from, (ull)message->to, missing);
+            checker_fail(checker, "Fig2:PS.1",
+                         "S%llu sent a message to S%llu too early: %s",
+                         (ull)message->from, (ull)message->to, missing);
         }
     }
     if (vote != RAFT_NO_SERVER) {

@@ -205,18 +205,21 @@ const char *tla_unsupported_feature(const struct recording *recording)
     const size_t members = recording->settings.member_count;
 
     if (recording->first[0] == NULL) { /* no server has started */
-        return "raft.tla cannot check a scenario that has no events";
+        return "cannot export this scenario to TLA+, because it has no events";
     }
     for (size_t i = 0; i < recording->event_count; i++) {
         if (recording->events[i].event->verb == SCENARIO_SNAPSHOT) {
-            return "raft.tla has no snapshots";
+            return "cannot export this scenario to TLA+: Raft's specification "
+                   "does not model snapshots";
         }
         if (recording->events[i].event->verb == SCENARIO_CHANGE) {
-            return "raft.tla has no membership changes";
+            return "cannot export this scenario to TLA+: Raft's specification "
+                   "does not model membership changes";
         }
     }
     return members > 0 && members < recording->settings.server_count
-               ? "raft.tla has no servers outside the cluster"
+               ? "cannot export this scenario to TLA+: Raft's specification "
+                 "requires every server to be a cluster member"
                : NULL;
 }
 

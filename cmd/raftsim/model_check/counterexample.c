@@ -297,7 +297,8 @@ void counterexample_print(struct explore_search *search, FILE *out)
     fprintf(out,
             "# Found by raftsim --explore --world %s, %u events from the "
             "initial state.\n"
-            "# The model that --world names has no shorter counterexample.\n",
+            "# The model checker found no shorter path to a violation in this "
+            "model.\n",
             search->model->name, search->depth);
     print_setup(search->model, out);
     print_steps(&trace, search->violation_state);
@@ -323,17 +324,16 @@ static const char *verdict(enum player_result result, const char *text,
     snprintf(property, sizeof(property), "%.*s", (int)strcspn(violation, " "),
              violation);
     if (result != PLAYER_FAILED && strncmp(property, "Sec", 3) == 0) {
-        return "NOT confirmed by a replay of the counterexample. The violation "
-               "may still be real: only the model checker has all the checks "
-               "for membership, snapshots and reads";
+        return "NOT confirmed by a replay. A replay runs fewer safety checks "
+               "than the model checker, so it can miss a real violation";
     }
     if (result != PLAYER_FAILED) {
         return "NOT confirmed by a replay";
     }
     return strstr(text, property) != NULL
                ? "confirmed by a replay"
-               : "NOT confirmed: the replay stops at a different failure "
-                 "before it reaches this violation";
+               : "NOT confirmed: replaying the counterexample gave a different "
+                 "failure than the one that the model checker found";
 }
 
 static void play(const char *path, const char *violation, FILE *out)

@@ -60,7 +60,7 @@ static void on_send(void *self, const struct raft_message *message)
         executor_fail(
             executor,
             "Fig2:PS.1: the rule to persist state before responding is "
-            "violated: S%llu sent a message to S%llu before saving %s to disk",
+            "violated: S%llu sent a message to S%llu too early: %s",
             (ull)message->from, (ull)message->to, missing);
     }
     record_sent(executor, message);

@@ -292,8 +292,8 @@ static struct explore_transition compute(struct state_tables *tables,
         result.violation = text_number(
             tables, executor->violation[0] != '\0'
                         ? executor->violation
-                        : "core: the model checker failed to save or restore "
-                          "the state of a server's Raft core");
+                        : "internal error: the model checker could not encode "
+                          "or decode a simulated server's state");
     } else {
         result.sent_count = (uint16_t)executor->sent_count;
         note_sent(tables);

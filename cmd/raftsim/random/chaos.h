@@ -63,15 +63,15 @@
       "snapshot installations that overlapped with AppendEntries") \
     X(ISOLATED_CHANGES,   "membership changes started by an isolated leader") \
     X(LATE_TRANSFERS, \
-      "late deliveries of messages from an aborted leadership transfer") \
+      "delayed messages delivered after a leadership transfer was aborted") \
     X(LEASES, \
       "leaders that were replaced while they held a read lease") \
     X(MAJORITIES, \
       "runs that kept working with a minority down or isolated") \
     X(OUTSIDERS_DOWN, \
-      "servers in the minority that was kept down") \
+      "servers kept down to test that a majority recovers without them") \
     X(OUTSIDERS_CUT, \
-      "servers in the minority that was kept isolated") \
+      "servers kept isolated to test that a majority recovers without them") \
     X(PARTIAL_PARTITIONS, \
       "leaders that stayed in office during a partial network partition") \
     X(SLOW_ELECTIONS, \

@@ -106,11 +106,11 @@ static void write_whole(FILE *out, const struct chaos_verdict *verdict,
           : verdict->problem == CHAOS_SAFETY_VIOLATION
               ? "# Replaying this scenario does not reproduce the failure: "
                 "please report this as a bug in raftsim.\n"
-              : "# This random run failed one of its final checks.\n"
-                "# Replaying this file skips those checks, and so reports no "
-                "failure.\n"
-                "# For the same reason, raftsim could not shorten the "
-                "scenario.\n",
+              : "# This run failed a check that only raftsim --random makes, "
+                "at the end of a run.\n"
+                "# Replaying this file therefore reports no failure.\n"
+                "# The scenario was not shortened, because that needs a replay "
+                "that fails.\n",
           out);
     fputs(scenario_out, out);
 }

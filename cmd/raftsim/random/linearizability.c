@@ -343,8 +343,8 @@ static bool check_key(struct check *check,
     if (zone != NULL) {
         snprintf(check->violation, check->violation_bytes,
                  "Linearizable: the history of key %llu is not linearizable. "
-                 "No order of its writes explains why clients read both %llu "
-                 "and %llu when they did",
+                 "Clients read the values %llu and %llu at times that fit no "
+                 "single order of the writes",
                  (ull)check->key, (ull)other->value, (ull)zone->value);
         return false;
     }

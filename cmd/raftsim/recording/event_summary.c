@@ -50,7 +50,7 @@ static void print_sim_event(FILE *out, const struct sim_event *sim_event)
         sim_print_message(out, sim_event->message);
         break;
     case SIM_PROPOSED:
-        fprintf(out, "proposed  S%zu created entry %llu in term %llu",
+        fprintf(out, "proposed  by S%zu: new log entry %llu in term %llu",
                 sim_event->server_index + 1, (ull)sim_event->index,
                 (ull)sim_event->term);
         break;
@@ -60,7 +60,7 @@ static void print_sim_event(FILE *out, const struct sim_event *sim_event)
                 sim_event->text);
         break;
     case SIM_INSTALLED:
-        fprintf(out, "installed S%zu now has the snapshot of entries 1 to %llu",
+        fprintf(out, "installed on S%zu: a snapshot of entries 1 to %llu",
                 sim_event->server_index + 1, (ull)sim_event->index);
         break;
     case SIM_CLIENT_RESULT:

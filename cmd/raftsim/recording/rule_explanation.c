@@ -34,26 +34,33 @@ static bool handled_message(const struct step_view *step_view,
 
 /* ---- Votes --------------------------------------------------------------- */
 
-static void print_log_end(FILE *out, raft_index index, raft_term term)
+static void print_log_end(FILE *out, ull id, raft_index index, raft_term term)
 {
     if (index == 0) {
-        fputs("is empty", out);
+        fprintf(out, "S%llu's log is empty", id);
     } else {
-        fprintf(out, "ends with entry %llu from term %llu", (ull)index,
-                (ull)term);
+        fprintf(out, "S%llu's log ends with entry %llu from term %llu", id,
+                (ull)index, (ull)term);
     }
+}
+
+/* Prints where the candidate's log ends, and then where the voter's does. */
+static void print_log_ends(const struct step_view *step_view)
+{
+    const struct raft_request_vote *rv = &step_view->message->request_vote;
+
+    print_log_end(step_view->out, (ull)step_view->message->from,
+                  rv->last_log_index, rv->last_log_term);
+    fputs(", and ", step_view->out);
+    print_log_end(step_view->out, step_view->id, step_view->after->entry_count,
+                  step_view->after->last_term);
 }
 
 static void explain_outdated_log(const struct step_view *step_view)
 {
-    const struct raft_request_vote *rv = &step_view->message->request_vote;
-
-    fprintf(step_view->out, "the %s is denied: S%llu's log ",
-            rv->pre_vote ? "PreVote" : "vote", (ull)step_view->message->from);
-    print_log_end(step_view->out, rv->last_log_index, rv->last_log_term);
-    fprintf(step_view->out, ", and S%llu's log ", step_view->id);
-    print_log_end(step_view->out, step_view->after->entry_count,
-                  step_view->after->last_term);
+    fprintf(step_view->out, "the %s is denied: ",
+            step_view->message->request_vote.pre_vote ? "PreVote" : "vote");
+    print_log_ends(step_view);
 }
 
 /* Prints where the candidate's log and the voter's log end, to explain why the
@@ -65,11 +72,7 @@ static void explain_up_to_date_log(const struct step_view *step_view)
 
     if (rv->last_log_index != step_view->after->entry_count ||
         rv->last_log_term != step_view->after->last_term) {
-        fprintf(step_view->out, "S%llu's log ", (ull)step_view->message->from);
-        print_log_end(step_view->out, rv->last_log_index, rv->last_log_term);
-        fprintf(step_view->out, ", and S%llu's log ", step_view->id);
-        print_log_end(step_view->out, step_view->after->entry_count,
-                      step_view->after->last_term);
+        print_log_ends(step_view);
     }
 }
 
@@ -105,8 +108,8 @@ static void explain_pre_vote_rejection(const struct step_view *step_view)
     } else if (step_view->after->voted_for != RAFT_NO_SERVER &&
                !step_view->after->vote_is_durable) {
         fprintf(step_view->out,
-                "S%llu's PreVote is denied, because S%llu is still writing a "
-                "real vote for term %llu to disk",
+                "S%llu's PreVote is denied: S%llu is still saving its vote in "
+                "term %llu, and lets that election finish first",
                 (ull)step_view->message->from, step_view->id,
                 (ull)step_view->after->current_term);
     }
@@ -129,8 +132,8 @@ static void explain_active_leader(const struct step_view *step_view)
                 from, step_view->id, (ull)leader);
     } else {
         fprintf(step_view->out,
-                "S%llu's vote request is ignored, because S%llu must first "
-                "wait in case a leader is still active",
+                "S%llu's vote request is ignored: S%llu may have promised a "
+                "leader not to vote, and waits for that promise to expire",
                 from, step_view->id);
     }
 }
@@ -204,8 +207,8 @@ static void explain_old_term_entry(const struct step_view *step_view)
 static void explain_delayed_read(const struct step_view *step_view)
 {
     fprintf(step_view->out,
-            "the read waits: S%llu leads term %llu and has committed no entry "
-            "from that term yet",
+            "the read waits: leader S%llu's commit index may be stale until it "
+            "commits an entry from its term %llu",
             step_view->id, (ull)step_view->after->current_term);
 }
 

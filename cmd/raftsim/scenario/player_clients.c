@@ -212,8 +212,8 @@ static bool resolve_write(struct player *player,
         answer.outcome = answer.reason == NULL ? PLAYER_DONE : PLAYER_REJECTED;
     } else {
         answer.outcome = PLAYER_REJECTED;
-        answer.reason =
-            "a different entry was committed at the write's log index";
+        answer.reason = "the write was lost, because another leader's entry "
+                        "replaced it in the log";
     }
     player_notify_result(player, write->server_index, &answer);
     return true;

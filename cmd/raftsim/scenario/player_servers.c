@@ -81,9 +81,9 @@ static enum player_result parse_torn_write(struct player *player, bool *half,
     if (!word_to_numbers(value, numbers, 3)) {
         return player_invalid(
             player, word,
-            "torn=W,E,H needs three numbers, as in torn=2,3,1. They count what "
-            "survives the crash: W whole disk writes, then E entries of an "
-            "unfinished append, and H unfinished writes of the term and vote");
+            "torn=W,E,H needs three numbers, as in torn=2,3,1. The first W "
+            "pending writes reach the disk before the crash. So do E entries "
+            "of the next write, and H of the remaining term and vote writes");
     }
     torn->writes = (size_t)numbers[0];
     torn->entries = (size_t)numbers[1];

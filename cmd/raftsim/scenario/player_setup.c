@@ -177,8 +177,8 @@ static enum player_result check_given(struct player *player,
         return player_invalid(
             player, "log",
             "with the option config=log, the first entry is the initial "
-            "configuration, so it must have term 1 and no command. For "
-            "example, log=1,2 is valid");
+            "configuration, so it must have term 1 and no command. Begin the "
+            "list of entry terms with a plain 1, as in log=1,2");
     }
     if (given->term == 0) {
         given->term = last;

@@ -87,7 +87,7 @@ static void put_line(struct canvas *canvas, const char *text)
 
 static void put_legend(struct canvas *canvas)
 {
-    put_line(canvas, " [t] on disk  (t) not on disk  " CANVAS_CHECK
+    put_line(canvas, " [term] on disk  (term) not on disk  " CANVAS_CHECK
                      " applied  c committed  * new ");
 }
 
@@ -270,15 +270,15 @@ static const struct help_line lines[] = {
      "an entry from term 4: [4] is on disk, (4) is not on disk yet"},
     {"x=4  n  c",
      "the entry is a command (x=4), no-op (n) or configuration (c)"},
-    {CANVAS_CHECK "  c", "the entry is applied (" CANVAS_CHECK
-                         "), or committed but not yet applied (c)"},
+    {CANVAS_CHECK, "this log entry has been applied to the state machine"},
+    {"c", "this log entry is committed, but not yet applied"},
     {"*  x", "the event added (*) or deleted (x) this entry"},
     {"(4) (S1)", "a term or vote that is not yet on disk"},
     {NULL, ""},
     {NULL, "Rules"},
     {"Fig2:AE.3",
      "Figure 2, AppendEntries, receiver step 3; see docs/paper-map.md"},
-    {"no:", "marks a Raft rule whose condition was false in this event"},
+    {"no:", "this Raft rule did not fire, because its condition was false"},
     {NULL, ""},
     {NULL, "Commands for the : prompt and scenario files (see "
            "docs/scenarios.md)"},

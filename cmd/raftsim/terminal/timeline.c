@@ -163,8 +163,8 @@ static bool parse_conditions(const struct timeline *timeline, const char *text,
             return false;
         }
         if (strcmp(conditions[*count].field, "read") == 0) {
-            *problem =
-                "raftsim cannot search for `read`; use the `expect` command";
+            *problem = "cannot search for a client's read result; test it with "
+                       "`expect`";
             return false;
         }
         (*count)++;
@@ -242,7 +242,7 @@ bool timeline_run_to(struct timeline *timeline, const char *text,
     if (position > 0) {
         timeline_seek(timeline, position);
     }
-    *problem = "the condition is never true in the rest of the scenario";
+    *problem = "no later event meets the condition that you typed";
     return position > 0;
 }
 

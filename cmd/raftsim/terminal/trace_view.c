@@ -177,7 +177,7 @@ static void summarize_step(struct replay *replay,
 void trace_view_seek(struct replay *replay, size_t position,
                      struct timeline *timeline)
 {
-    static char title[] = "Trace replay (S1 is the first file you named)";
+    static char title[] = "Trace replay (S1 is the first argument of --replay)";
     struct recording *recording = sim_calloc(1, sizeof(*recording));
     struct scenario *lines = arena_calloc(&recording->arena, 1, sizeof(*lines));
     char *time = arena_calloc(&recording->arena, LOG_TIME_BYTES, 1);

@@ -102,7 +102,7 @@ function lostEntriesNote(entries) {
   const note = `Red frame: the entry was marked as committed, but leader S${leaderHere().id} lacks it.`;
   const crashed = entries.find(({id}) => isDown(id));
   if (!crashed) return note;
-  return `${note} Restarting S${crashed.id} would not save that entry: the leader would overwrite S${crashed.id}’s log to match its own.`;
+  return `${note} Crashed server S${crashed.id} still has the red-framed entry on disk, but the leader would overwrite it if S${crashed.id} restarted.`;
 }
 
 /* ---- Navigation ---------------------------------------------------------- */

@@ -68,15 +68,18 @@ function drawLogs(servers) {
     more(server.vote ? nameOf(server.vote) : ''), ...known(server).map(more)))];
 }
 
-// Puts a list of pending disk writes into English. For example, "term+vote" becomes "its term and
-// vote", and "append 2..3" becomes "entries 2 to 3".
-function writesText(writes) {
-  const parts = writes.replace(/discard log, restart after \d+/g, 'the deletion of its whole log').split(', ').map((write) => write
-    .replace('term+vote', 'its term and vote')
-    .replace(/append (\d+)\.\.(\d+)/, 'entries $1 to $2')
-    .replace('append', 'entry')
-    .replace(/delete (\d+)\.\./, 'the deletion of entry $1 and all later entries'));
-  return listText([...new Set(parts)]);
+// Describes a server's pending disk writes in English sentences: deletions first, then additions.
+// For example, "term+vote" becomes "its term and vote", and "append 2..3" becomes "entries 2 to 3".
+function writesText(id, writes) {
+  const sentences = new Set(), additions = new Set();
+  for (const write of writes.replace(/discard log, restart after \d+/g, 'discard').split(', ')) {
+    const [, from] = /delete (\d+)\.\./.exec(write) || [];
+    if (write === 'discard') sentences.add(`S${id} is still deleting its whole log from disk.`);
+    else if (from) sentences.add(`S${id} is still deleting entry ${from} and all later entries from disk.`);
+    else additions.add(write.replace('term+vote', 'its term and vote').replace(/append (\d+)\.\.(\d+)/, 'entries $1 to $2').replace('append', 'entry'));
+  }
+  if (additions.size > 0) sentences.add(`S${id} is still writing ${listText([...additions])} to disk.`);
+  return [...sentences].join(' ');
 }
 
 // Lists what the servers are busy with: receiving a snapshot, and writing to disk.
@@ -88,7 +91,7 @@ function drawActivity(servers) {
       items.push(element('li', {}, `S${id} has received ${storedBytes} of ${totalBytes} bytes of a snapshot up to entry ${lastIndex}. `,
         element('progress', {value: storedBytes, max: totalBytes, 'aria-label': `Snapshot transfer to S${id}`})));
     }
-    if (writes) items.push(element('li', {}, `S${id} is still writing ${writesText(writes)} to disk.`));
+    if (writes) items.push(element('li', {}, writesText(id, writes)));
   }
   return items;
 }

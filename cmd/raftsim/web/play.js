@@ -41,6 +41,12 @@ function readNews(flows) {
     now, told, place, rules: seen.rules});
 }
 
+// Returns a Raft rule's description, with a note if the rule did not fire.
+function ruleText(place, taken) {
+  const {says} = rules.get(place);
+  return taken ? says : `This Raft rule did not fire, because its condition was false: ${says}`;
+}
+
 // Lists the Raft rules that explain the current event. Rules whose condition was false come first.
 // Routine rules, such as choosing an election timeout, come last.
 function drawWhy(all) {
@@ -48,7 +54,7 @@ function drawWhy(all) {
   return [...all].sort((a, b) => rank(a) - rank(b)).map(({servers, place, values, taken, routine}) =>
     element('li', {class: routine ? 'hint' : ''}, `${servers} `,
       element('button', {class: 'link', 'data-rule': place, click: () => showRule(rules.get(place))}, place),
-      ` ${values || (taken ? '' : 'This rule’s condition was false: ') + rules.get(place).says}`));
+      ' ', values || ruleText(place, taken)));
 }
 
 /* ---- Mapping scenario events to positions on the playback slider --------- */

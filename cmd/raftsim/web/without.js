@@ -87,7 +87,7 @@ async function goWithout(tag, seed = Date.now() % 1e9 + 1) {
   }
   const found = await shorten(player, lines, harm);
   openText(['title Raft without a rule', ...found,
-    `say The simulator found this violation after trying ${countScenarios(count)} with rule ${tag} disabled. Tick the checkbox at the top to enable the rule and replay this scenario.`, ''].join('\n'));
+    `say The simulator found this violation after trying ${countScenarios(count)} with rule ${tag} disabled. If you tick the checkbox at the top, the simulator replays this scenario with the rule enabled.`, ''].join('\n'));
   run();
 }
 
@@ -128,7 +128,10 @@ function drawSwitch(text = played) {
 }
 
 // Returns a sentence that names a violated property of Figure 3, and says what the property requires.
-const violationText = (place) => `This violates ${rules.get(place).says.replace(': ', ', which requires that ')}`;
+function violationText(place) {
+  const [, property, requirement] = /(.*?): (.*)/.exec(rules.get(place).says);
+  return `This violates ${property}, which requires that ${requirement}`;
+}
 
 // Describes the safety violation at the event on display, in a scenario that runs with a Raft rule
 // disabled. Returns two sentences: what went wrong, and which property of Figure 3 was violated (''

@@ -42,8 +42,8 @@ static int read_parameter(struct http_request *request, const char *name,
                 !json_is_valid_utf8(to, length))) {
         (void)snprintf(reason, sizeof(reason),
                        "%s must be UTF-8 text of at most 255 bytes, with %%XX "
-                       "for what a URL cannot hold: shorten the value, or fix "
-                       "its percent-encoding",
+                       "for what a URL cannot hold: the query parameter is too "
+                       "long, is not UTF-8, or has invalid percent-encoding",
                        name);
     }
     text[length] = 0;
@@ -98,8 +98,9 @@ static int join_leader(struct http_request *request, const cJSON *json)
                    leader == NULL ? "" : leader);
     if (!http_is_own_address(request, address)) {
         return respond_error(request, 400,
-                             "leaderAddr is not the address of this node: set "
-                             "leaderAddr to this server's HTTP address");
+                             "leaderAddr is not the address of this node: the "
+                             "JSON field leaderAddr must be the HTTP address "
+                             "of the server that receives the request");
     }
     return respond_empty(request, 200);
 }

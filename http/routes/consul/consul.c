@@ -112,15 +112,16 @@ int consul_check_request(struct http_request *request)
                       {"ns", "default", 400},
                       {"partition", "default", 400}};
     struct consul_param value;
-    char reason[128];
+    char reason[160];
 
     for (size_t i = 0; i < sizeof(parameters) / sizeof(parameters[0]); i++) {
         if (consul_find_param(request, parameters[i].name, &value) &&
             value.bytes > 0 && strcmp(value.text, parameters[i].only) != 0) {
-            (void)snprintf(reason, sizeof(reason),
-                           "the only %s here is %s: use that value, or omit "
-                           "the query parameter",
-                           parameters[i].name, parameters[i].only);
+            (void)snprintf(
+                reason, sizeof(reason),
+                "the only %s here is %s: this server supports no other value "
+                "for that query parameter, so you can omit it",
+                parameters[i].name, parameters[i].only);
             return respond_error(request, parameters[i].status, reason);
         }
     }

@@ -155,8 +155,9 @@ static const char *parse_session(const struct http_request *request,
     if (has_other_checks(json, "Checks") ||
         has_other_checks(json, "NodeChecks") ||
         cJSON_GetArraySize(cJSON_GetObjectItem(json, "ServiceChecks")) > 0) {
-        return "Missing check: the session names a health check, but this "
-               "server has none; remove every check except serfHealth";
+        return "Missing check: this server runs no health checks. Remove them "
+               "from the session; only Consul's default check, serfHealth, is "
+               "accepted and ignored";
     }
     /* "Node" must be the first field of the session's JSON.
      * consul_session_node() searches by node name, and compares only the start
@@ -220,7 +221,8 @@ static int create(struct http_request *request, const uint8_t *value,
             return respond_error(
                 request, 409,
                 "the number of Idempotency-Key was used for another write: "
-                "nothing was done; use a new sequence number for each write");
+                "nothing was done. Give each write a new sequence number in "
+                "its Idempotency-Key header");
         }
     }
     session_id_format(operation.session, id);

@@ -276,12 +276,11 @@ static void put_error_message(FILE *out, const struct txn *t, size_t i)
         session_id_format(now.session, holder);
     }
     if (lacks_key(parsed, op)) {
-        (void)fputs("Must provide key", out);
-        if (op->type == KV_DELETE_TREE) {
-            (void)fputs(": for a delete-tree operation, put the prefix in the "
-                        "Key field",
-                        out);
-        }
+        (void)fputs(op->type == KV_DELETE_TREE
+                        ? "Must provide key: set the Key field to the prefix "
+                          "of the keys that delete-tree should delete"
+                        : "Must provide key",
+                    out);
     } else if (parsed->verb == NULL) {
         (void)fprintf(out, "unknown KV verb \"%s\"", parsed->name);
     } else if (t->outcome.result == KV_LOCK_DELAYED + i) {
@@ -398,11 +397,10 @@ static void put_response(struct http_request *request, FILE *out,
         response->status = 409;
         (void)fputs("{\"Results\":null,\"Errors\":[", out);
         if (!put_errors(out, t)) {
-            (void)fputs(
-                "{\"OpIndex\":0,\"What\":\"this is a retry of a transaction "
-                "that failed when it was first sent: it was not run again, and "
-                "the original error is no longer known\"}",
-                out);
+            (void)fputs("{\"OpIndex\":0,\"What\":\"an earlier transaction with "
+                        "the same Idempotency-Key header failed, so this retry "
+                        "was not run. The original error is no longer known\"}",
+                        out);
         }
         (void)fputs("]}", out);
         return;

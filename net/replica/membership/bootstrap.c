@@ -144,9 +144,7 @@ void bootstrap_wait_reason(const struct server *server, char *reason,
         if (hello == NULL) {
             missing = missing != NULL ? missing : peer;
         } else if (hello->cluster_id != 0) {
-            snprintf(reason, bytes,
-                     "%s already belongs to a cluster, which must add this "
-                     "server; use %s%s",
+            snprintf(reason, bytes, "%s already belongs to a cluster. %s%s",
                      peer, server->options->advice->to_add,
                      server->options->advice->if_majority_lost);
             return;
@@ -168,13 +166,15 @@ void bootstrap_wait_reason(const struct server *server, char *reason,
     if (missing != NULL) {
         snprintf(reason, bytes, "%s is not up yet", missing);
     } else if (older != NULL) {
-        snprintf(reason, bytes,
-                 "%s runs an older version, which creates a cluster only if it "
-                 "is first in its own peer list. Upgrade that server, or "
-                 "reorder its list",
-                 older);
+        snprintf(
+            reason, bytes,
+            "%s runs an older version and has not created the cluster. Upgrade "
+            "that server, or put its own address first in its peer list",
+            older);
     } else if (bootstrapper != NULL) {
-        snprintf(reason, bytes, "%s has not bootstrapped the cluster yet",
+        snprintf(reason, bytes,
+                 "%s has not bootstrapped the cluster yet; the peer whose "
+                 "address sorts first does that",
                  bootstrapper);
     }
 }

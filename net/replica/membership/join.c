@@ -86,11 +86,11 @@ void join_on_invite(struct server *server, const struct net_hello *by)
     if (server->options->peer_count > 0 &&
         !bootstrap_is_listed_peer(server, by)) {
         struct log_line line;
-        char message[96];
+        char message[128];
 
         snprintf(message, sizeof message,
-                 "refused to join a cluster: the server that asked is not in "
-                 "this server's %s",
+                 "refused to join a cluster: the invitation came from a server "
+                 "that the %s setting does not list",
                  server->options->advice->peers_setting);
         log_begin(&line, LOG_WARN, message);
         log_text(&line, "by", by->raft_address);

@@ -26,7 +26,8 @@ void leader_transfer_submit(struct server *server, struct request *request)
     } else if (error != RAFT_OK) {
         results_add_admin(server, request, REQUEST_FAILED,
                           "that server is no other voter of this cluster: "
-                          "choose a voter other than the current leader");
+                          "leadership can be transferred only to a voting "
+                          "member that is not already the leader");
     } else {
         *leader_transfer = (struct leader_transfer){
             request, to,

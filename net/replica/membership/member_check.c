@@ -17,8 +17,8 @@ const char *member_check_address(const char *address)
     for (const char *at = address; *at != 0; at++) {
         if (*at <= ' ' || *at > '~' || *at == '"' || *at == '\\') {
             return "holds a blank, quote, backslash or other strange "
-                   "character: an address may contain only other printable "
-                   "ASCII characters";
+                   "character: an address must be printable ASCII without "
+                   "spaces, double quotes or backslashes";
         }
     }
     const enum address_error error = address_parse(address, &endpoint);

@@ -264,11 +264,11 @@ static enum new_members_state identify(struct server *server, size_t i,
         return NEW_MEMBERS_WAITING;
     }
     if (expected_id != 0 && expected_id != peer.responder_id) {
-        return fail(
-            reason, bytes,
-            "another server than the one asked for answers at %s: its id "
-            "differs from the id in the request; check the address and the id",
-            member->address);
+        return fail(reason, bytes,
+                    "another server than the one asked for answers at %s: the "
+                    "server at that address does not have the id that your "
+                    "request gives; check the address and the id",
+                    member->address);
     }
     if (new_members_is_listed(&c->wanted, peer.responder_id, i)) {
         if (request_params_of(c->request)->change != REQUEST_MEMBERS_ADD) {
@@ -279,8 +279,9 @@ static enum new_members_state identify(struct server *server, size_t i,
     }
     if (is_member(server, peer.responder_id)) {
         return fail(reason, bytes,
-                    "at %s is a member that has another address: to move a "
-                    "member, remove it first, then add it at its new address",
+                    "at %s is a member that has another address: that server "
+                    "is already in the cluster under a different address. To "
+                    "move it, remove it first, then add it at its new address",
                     member->address);
     }
     if (!peer.open && !peer.foreign && peer.other_machine[0] == '\0') {
@@ -306,8 +307,9 @@ static enum new_members_state recheck_identity(const struct server *server,
         return NEW_MEMBERS_READY;
     }
     return fail(reason, bytes,
-                "%s is not the server it was before: a different server now "
-                "responds at that address; try again",
+                "%s is not the server it was before: the server at that "
+                "address was replaced during the membership change. Try again "
+                "to add the replacement",
                 member->address);
 }
 
@@ -394,11 +396,12 @@ static enum new_members_state switch_foreign_servers(struct server *server,
                         "that server, restart it with an empty directory",
                         member->address);
         }
-        snprintf(reason, bytes,
-                 "%s has not left its own cluster in time: a server must leave "
-                 "its single-server cluster to join this one. Check that "
-                 "server's log messages, then try again",
-                 member->address);
+        snprintf(
+            reason, bytes,
+            "%s has not left its own cluster in time: that server was started "
+            "as a separate cluster, and was asked to leave it and join this "
+            "one. Check that server's log messages, then try again",
+            member->address);
         return NEW_MEMBERS_WAITING;
     }
     return NEW_MEMBERS_READY;
@@ -432,8 +435,8 @@ bool new_members_declined(const struct server *server, char *reason,
 
     snprintf(reason, bytes,
              "a new server does not catch up with the log; the members are as "
-             "they were: check the new server's disk and network, then add it "
-             "again");
+             "they were: adding the server failed. Check its disk and network, "
+             "then add it again");
     for (size_t i = 0; i < wanted->member_count; i++) {
         const struct raft_member *member = &wanted->members[i];
         struct net_peer_stats peer;
@@ -443,19 +446,20 @@ bool new_members_declined(const struct server *server, char *reason,
             continue;
         }
         if (peer.open && !peer.connected) {
-            snprintf(reason, bytes,
-                     "%s was invited and stays blank: the new server refused "
-                     "to join, so the membership is unchanged. If it was "
-                     "started with %s, it accepts only the servers named there",
-                     member->address, server->options->advice->peers_setting);
+            snprintf(
+                reason, bytes,
+                "%s was invited and stays blank: that server did not accept "
+                "the request to join, so it was not added. If it has a %s "
+                "setting, check that the setting lists this cluster's leader",
+                member->address, server->options->advice->peers_setting);
             return true;
         }
         if (!peer.open) {
-            snprintf(
-                reason, bytes,
-                "%s does not answer any more; the members are as they "
-                "were: check that the new server is running, then add it again",
-                member->address);
+            snprintf(reason, bytes,
+                     "%s does not answer any more; the members are as they "
+                     "were: adding that server failed. Check that it is "
+                     "running, then add it again",
+                     member->address);
         }
     }
     return false;

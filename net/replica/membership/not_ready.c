@@ -22,8 +22,8 @@ void not_ready_join_reason(const struct server *server, char *reason,
         return;
     }
     snprintf(reason, bytes,
-             "no cluster has added this server yet: %s. If this is the "
-             "cluster's first server, %s",
+             "no cluster has added this server yet: to join an existing "
+             "cluster, %s. To create a new cluster, %s",
              server->options->advice->to_join,
              server->options->advice->to_bootstrap);
 }
@@ -85,10 +85,16 @@ static void write_join_advice(const struct server *server, const char *prefix,
 {
     const char *const rejection = server->join.rejection_reason;
 
-    if (server->join.is_requesting) {
+    if (server->join.is_requesting && *rejection == '\0') {
         snprintf(reason, bytes,
-                 "%s this server is asking to join the cluster%s%s", prefix,
-                 *rejection == '\0' ? "" : ": ", rejection);
+                 "%s this server is asking to join the cluster, and is waiting "
+                 "to be added",
+                 prefix);
+    } else if (server->join.is_requesting) {
+        snprintf(reason, bytes,
+                 "%s this server is asking to join the cluster, but the last "
+                 "attempt failed: %s",
+                 prefix, rejection);
     } else {
         snprintf(reason, bytes, "%s %s", prefix,
                  server->options->advice->to_join);
@@ -123,6 +129,22 @@ static void append_if_fits(const char *text, char *reason, size_t bytes)
     }
 }
 
+/* Explains an election that has no winner yet, although a majority is
+ * connected. The likely cause is a slow disk, because each server must store
+ * its vote before it replies. */
+static void write_slow_vote_reason(const struct raft_votes *voters,
+                                   bool is_own_disk, char *reason, size_t bytes)
+{
+    snprintf(reason, bytes,
+             is_own_disk ? "no leader is known yet: %zu of %zu members up; a "
+                           "vote counts only once it is on disk, and this "
+                           "server is still saving its vote"
+                         : "no leader is known yet: %zu of %zu members up; a "
+                           "vote counts only once it is on disk, and the other "
+                           "servers may still be saving theirs",
+             voters->yes, voters->voters);
+}
+
 void not_ready_leaderless_reason(const struct server *server, char *reason,
                                  size_t bytes)
 {
@@ -147,15 +169,7 @@ void not_ready_leaderless_reason(const struct server *server, char *reason,
                           reason, bytes);
     } else if (voters.yes >= voters.majority &&
                (status.writes_vote || status.role == RAFT_CANDIDATE)) {
-        /* An election is in progress and a majority is connected, yet there is
-         * no leader. The likely cause is a slow disk, because each server must
-         * store its vote before it replies. */
-        snprintf(reason, bytes,
-                 "no leader is known yet: %zu of %zu members up; the election "
-                 "is waiting for %s to save a vote",
-                 voters.yes, voters.voters,
-                 status.writes_vote ? "the disk of this server"
-                                    : "the disks of the other servers");
+        write_slow_vote_reason(&voters, status.writes_vote, reason, bytes);
     } else if (voters.yes >= voters.majority) {
         snprintf(prefix, sizeof prefix,
                  "no leader is known yet: %zu of %zu members up, which is "

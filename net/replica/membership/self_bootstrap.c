@@ -59,29 +59,31 @@ bool self_bootstrap_must_yield(const struct server *server, char *reason,
     const char *const join_flag = server->options->advice->join_flag;
 
     if (join_flag == NULL) {
-        snprintf(reason, bytes,
-                 "the server at %s belongs to another cluster, which expects a "
-                 "member at this server's address: use %s to add this server, "
-                 "or stop that server",
-                 self_bootstrap->expected_by.raft_address,
-                 server->options->advice->to_add);
+        snprintf(
+            reason, bytes,
+            "the server at %s belongs to another cluster, which expects a "
+            "member at this server's address. %s. Otherwise, stop that cluster",
+            self_bootstrap->expected_by.raft_address,
+            server->options->advice->to_add);
         return true;
     }
     if (*join == '\0') {
-        snprintf(reason, bytes,
-                 "a member of another cluster looks for the server that was "
-                 "here: that cluster expects a member at this address. To join "
-                 "that cluster, start this server with %s %s; otherwise, stop "
-                 "the other server",
-                 join_flag, self_bootstrap->expected_by.http_address);
+        snprintf(
+            reason, bytes,
+            "a member of another cluster looks for the server that was here: "
+            "this server has no data, but its address belongs to a member of "
+            "that cluster. To join that cluster, start this server with %s %s. "
+            "If that cluster is obsolete, stop its servers",
+            join_flag, self_bootstrap->expected_by.http_address);
         return true;
     }
     const char *const rejection = server->join.rejection_reason;
 
-    snprintf(reason, bytes,
-             "its own cluster holds nothing: this server has no data, so it is "
-             "waiting to join the cluster at %.150s instead%s%s",
-             join, *rejection == '\0' ? "" : ": ", rejection);
+    snprintf(
+        reason, bytes,
+        "its own cluster holds nothing: this server's single-server cluster "
+        "has no data, so it is waiting to join the cluster at %.150s%s%s",
+        join, *rejection == '\0' ? "" : ": ", rejection);
     return true;
 }
 
@@ -89,9 +91,9 @@ void self_bootstrap_on_expected(struct server *server,
                                 const struct net_hello *by)
 {
     struct self_bootstrap *self_bootstrap = &server->join.self_bootstrap;
-    char reason[384] = "this server's cluster has data of its own, so it "
-                       "cannot join the cluster that is contacting it: stop "
-                       "the cluster that you do not want to keep";
+    char reason[384] = "another cluster lists this server's address as a "
+                       "member, but this server already holds data for its own "
+                       "cluster: stop the cluster that you do not want to keep";
     struct log_line line;
 
     self_bootstrap->expected_by = *by;
@@ -103,8 +105,8 @@ void self_bootstrap_on_expected(struct server *server,
     log_begin(&line, LOG_WARN,
               self_bootstrap_must_yield(server, reason, sizeof reason)
                   ? "rejecting all requests"
-                  : "a server from a different cluster is trying to reach a "
-                    "member at this address");
+                  : "a server from a different cluster has mistaken this "
+                    "server for one of that cluster's members");
     log_text(&line, "why", reason);
     log_text(&line, "sought_by", by->raft_address);
     log_end(&line);

@@ -57,9 +57,10 @@ static int discard_old_cluster(struct server *server, uint64_t into)
     raft_assert(server->pending.count == 0);
     reads_complete_all(server, REQUEST_NOT_LEADER);
     writes_complete_all(server, REQUEST_NOT_LEADER);
-    snapshots_complete_requests(server, REQUEST_FAILED,
-                                "this server joins another cluster: the "
-                                "snapshot that you requested was cancelled");
+    snapshots_complete_requests(
+        server, REQUEST_FAILED,
+        "this server joins another cluster: it is discarding its current "
+        "state, so the snapshot that you requested was cancelled");
     snapshots_close(server);
     server->snapshots = (struct snapshots){0};
     raft_node_destroy(server->node);
@@ -109,9 +110,10 @@ static int switch_to(struct server *server, const struct net_hello *by)
     struct log_line line;
     int code;
 
-    log_begin(&line, LOG_INFO,
-              "this server is joining another cluster; no data is lost, "
-              "because its own cluster accepted no writes");
+    log_begin(
+        &line, LOG_INFO,
+        "this server is joining another cluster at that cluster's request. No "
+        "data is lost, because this server has accepted no writes");
     log_id(&line, "cluster", by->cluster_id);
     log_text(&line, "asked_by", by->raft_address);
     log_end(&line);

@@ -285,17 +285,18 @@ bool target_config_has_quorum(const struct server *server, char *reason,
                 used > 0 ? ", " : "", label_of(server, member));
         }
     }
-    snprintf(reason, bytes,
-             "not heard: cannot reach %s. After the change, only %zu of %zu "
-             "members would be up, but writes need %zu: nothing was changed",
-             unreachable, reachable, count, majority);
+    snprintf(
+        reason, bytes,
+        "not heard: the leader cannot reach %s. After the change, only %zu of "
+        "%zu members would be up, but writes need %zu: nothing was changed",
+        unreachable, reachable, count, majority);
     const char *const force_option = server->options->advice->force_option;
 
     if (force_option != NULL) {
         used = strlen(reason);
         snprintf(reason + used, bytes - used,
-                 ". Add %s to do it anyway; writes then fail until enough "
-                 "members are back",
+                 ". To force the membership change, add %s; writes then fail "
+                 "until a majority of the new members is up",
                  force_option);
     }
     return reachable >= majority;

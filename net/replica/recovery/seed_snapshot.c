@@ -26,9 +26,10 @@ int seed_snapshot_choose_index(raft_index last, raft_index *index,
     }
     *error = (struct storage_error){.problem = STORAGE_EIO};
     (void)snprintf(error->text, sizeof(error->text),
-                   "this machine's clock seems to be behind: recovery uses the "
-                   "time in microseconds as the next log index, which must be "
-                   "above %llu. Correct the clock, then try again",
+                   "this machine's clock seems to be behind: to avoid reusing "
+                   "the index of a lost entry, recovery numbers new log "
+                   "entries from the current time in microseconds, which must "
+                   "be above %llu. Correct the clock, then try again",
                    (unsigned long long)last);
     return -1;
 }

@@ -166,8 +166,8 @@ TEST(file_has_limits)
     assert_string_equal(why, ": the file is larger than 32 KiB");
     sprintf(text, "read a " TOKEN " %0200u", 1u);
     assert_false(reads(text, strlen(text)));
-    assert_string_equal(why,
-                        ", line 1: a PREFIX must not be longer than 128 bytes");
+    assert_string_equal(why, ", line 1: the key prefix after the token must "
+                             "not be longer than 128 bytes");
     for (int more = 0; more <= 1; more++) {
         sprintf(text, "link %0*u", 128 + more, 1u);
         assert_int_equal(reads(text, strlen(text)), more == 0);

@@ -242,8 +242,9 @@ HTTP_TEST_AS(a_refused_head_is_told_why, f, setup)
          "16 KiB"},
         {431, GET "A: \x01\r\n\r\n",
          "the request head does not end, within 16 KiB or in time, or holds "
-         "control characters (a tab is one): send complete headers of at most "
-         "16 KiB, without tabs"},
+         "control characters (a tab is one): the HTTP headers were too long, "
+         "arrived too slowly, or contained a control character. Send at most "
+         "16 KiB of headers, without tabs"},
         {501, "get /livez" LOCAL "\r\n",
          "unknown method: use GET, HEAD, POST, PUT or DELETE, in upper case"},
         {400, "GET /key/a b" LOCAL "\r\n",
@@ -252,14 +253,15 @@ HTTP_TEST_AS(a_refused_head_is_told_why, f, setup)
          "characters"},
         {400, POST "Idempotency-Key: a:0\r\nContent-Length: 23\r\n\r\n" BODY,
          "Idempotency-Key is SESSION:NUMBER, with a session of PUT "
-         "/v1/session/create and a number from 1: use the session id that this "
-         "request returned, and count your writes from 1"},
+         "/v1/session/create and a number from 1: the header is malformed. "
+         "Create a session first, then send its id, a colon, and the write's "
+         "sequence number"},
         {409,
          POST "Idempotency-Key: "
               "00000000-0000-8000-8000-00000000000a:1\r\nContent-Length: "
               "23\r\n\r\n" BODY,
-         "the session of Idempotency-Key has ended: nothing was done; create "
-         "a new session"},
+         "the session of Idempotency-Key has ended: nothing was done. Create a "
+         "new session, and put its id in the Idempotency-Key header"},
         {405, "PUT /key/a" LOCAL "Content-Length: 0\r\n\r\n",
          "allowed here: GET, HEAD, DELETE; to write, POST /key"},
         {404, "GET /nothing" LOCAL "\r\n",

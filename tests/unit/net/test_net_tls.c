@@ -198,12 +198,13 @@ SEAL_TEST(a_key_is_changed_while_all_talk)
 
     change(a, of_a, KEY_B, NULL);
     t_u64_eq(count_of(a, "lost"), 1);
-    t_u64_eq(count_of(a, "the --secrets file no longer allows this connection"),
+    t_u64_eq(count_of(a, "the --secrets file was reloaded, and no longer "
+                         "accepts this connection's credentials"),
              1);
     UNTIL(test_peer_connected(a, 2) && test_peer_connected(b, 1));
     change(b, of_b, KEY_B, NULL);
     assert_true(test_peer_connected(a, 2) && test_peer_connected(b, 1));
-    t_u64_eq(count_of(b, "no longer allows"), 0); /* all have the new one */
+    t_u64_eq(count_of(b, "no longer accepts"), 0); /* all have the new one */
 }
 
 /* The way from no keys to keys; nobody is shut out before "open" is gone. */

@@ -155,6 +155,8 @@ TEMP_DIR_TEST(long_indexes_keep_the_columns, temp_dir)
     char *text = show(temp_dir, "log-00000002", CTL_OK);
 
     assert_string_equal(strchr(text, '\n') + 1,
+                        "A snapshot replaced the whole log before this file, "
+                        "so older log files are obsolete.\n"
                         "           INDEX   TERM  ENTRY\n"
                         "1797832006535596      7  put "
                         "a\\x20\\x3d=\\x1b[2J\\x5c=\n"

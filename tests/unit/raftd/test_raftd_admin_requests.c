@@ -38,8 +38,8 @@ static const struct {
     {false,
      {.type = REQUEST_TRANSFER, .to = 99},
      REQUEST_FAILED,
-     "that server is no other voter of this cluster: choose a voter other than "
-     "the current leader"},
+     "that server is no other voter of this cluster: leadership can be "
+     "transferred only to a voting member that is not already the leader"},
     {true,
      {.type = REQUEST_CHANGE_MEMBERS,
       .change = REQUEST_MEMBERS_SET,

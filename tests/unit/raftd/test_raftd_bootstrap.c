@@ -104,8 +104,8 @@ NET_TEST(nobody_founds_beside_an_older_version)
     UNTIL(test_peer_open_to(self, OTHER));
     assert_non_null(strstr(
         waits_for(),
-        " runs an older version, which creates a cluster only if it is first "
-        "in its own peer list. Upgrade that server, or reorder its list"));
+        " runs an older version and has not created the cluster. Upgrade that "
+        "server, or put its own address first in its peer list"));
     mock_peer_close(&old);
     close(listen_fd);
 }

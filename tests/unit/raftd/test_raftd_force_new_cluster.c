@@ -271,8 +271,9 @@ TEST(force_refuses_a_log_of_a_later_time)
     advertise_new(&fixture);
     recovery_assert_rejected(
         &fixture, EXIT_IO,
-        "this machine's clock seems to be behind: recovery uses the time in "
-        "microseconds as the next log index, which must be above "
+        "this machine's clock seems to be behind: to avoid reusing the index "
+        "of a lost entry, recovery numbers new log entries from the current "
+        "time in microseconds, which must be above "
         "1152921504606846976. Correct the clock, then try again\n");
     recovery_destroy(&fixture);
 }

@@ -39,8 +39,9 @@ static void given_blank(void)
  * a number with zeros before it. */
 TEMP_DIR_TEST(the_whole_reason_is_shown, temp_dir)
 {
-    static const char says[] = " already belongs to a cluster, which must add "
-                               "this server; use PUT /cluster on that cluster";
+    static const char says[] =
+        " already belongs to a cluster. To add this server to that cluster, "
+        "send PUT /cluster to one of its members";
     const struct test_peer *other = test_peer_create_open(2, 7);
     struct test_peer *self = test_peer_create_open(1, 0);
     const char *behind_127 = other->listen + 3;
@@ -68,10 +69,11 @@ TEMP_DIR_TEST(a_server_alone_waits_for_an_invitation, temp_dir)
     given_blank();
     assert_string_equal(
         why_not_ready(temp_dir),
-        "blank: waiting because no cluster has added this server yet: start "
+        "blank: waiting because no cluster has added this server yet: to join "
+        "an existing cluster, start "
         "this server "
         "with -join HOST:PORT (a member's HTTP address), or add it with PUT "
-        "/cluster. If this is the cluster's first server, start it with "
+        "/cluster. To create a new cluster, start this server with "
         "-bootstrap");
 }
 

@@ -73,20 +73,23 @@ TEST(fig2_ps1_what_is_not_on_disk_is_seen)
     const struct sim_disk later = {.current_term = 6};
 
     send_with_disk(&vote, &old_term,
-                   "Fig2:PS.1: S1 sent a message to S2 before saving its term");
+                   "Fig2:PS.1: S1 sent a message to S2 too early: the sender "
+                   "had not yet saved its term");
     send_with_disk(&vote, &no_vote,
-                   "Fig2:PS.1: S1 sent a message to S2 before saving its vote");
+                   "Fig2:PS.1: S1 sent a message to S2 too early: the sender "
+                   "had not yet saved its vote");
     send_with_disk(&vote, &other_vote,
-                   "Fig2:PS.1: S1 sent a message to S2 before saving its vote");
+                   "Fig2:PS.1: S1 sent a message to S2 too early: the sender "
+                   "had not yet saved its vote");
     send_with_disk(&vote, &all, NULL);
     send_with_disk(&vote, &later, NULL);
-    send_with_disk(
-        &numbered, &old_term,
-        "Fig2:PS.1: S1 sent a message to S2 before saving its earlier changes");
+    send_with_disk(&numbered, &old_term,
+                   "Fig2:PS.1: S1 sent a message to S2 too early: the sender "
+                   "had not yet saved its latest");
     send_with_disk(&numbered, &all, NULL);
-    send_with_disk(
-        &acknowledged, &all,
-        "Fig2:PS.1: S1 sent a message to S2 before saving the entries");
+    send_with_disk(&acknowledged, &all,
+                   "Fig2:PS.1: S1 sent a message to S2 too early: the sender "
+                   "acknowledged entries");
 }
 
 /* ---- Logs ---------------------------------------------------------------- */
@@ -215,8 +218,8 @@ TEST(fig2_ps1_another_entry_on_disk_is_seen)
             checker,
             terms[i] == 1
                 ? NULL
-                : "Fig2:PS.1: S1 sent a message to S2 before saving the "
-                  "entries it acknowledges");
+                : "Fig2:PS.1: S1 sent a message to S2 too early: the sender "
+                  "acknowledged entries that it had not yet saved");
         sim_disk_wipe(&disk);
     }
 }

@@ -176,6 +176,6 @@ TEST_AROUND(node_sends_before_the_disk_is_done, begin, end)
     assert_string_equal(
         executor.violation,
         "Fig2:PS.1: the rule to persist state before responding is violated: "
-        "S1 sent a message to S2 before saving its earlier changes to the "
-        "term, vote or log to disk");
+        "S1 sent a message to S2 too early: the sender had not yet saved its "
+        "latest term, vote or log changes to disk");
 }

@@ -84,9 +84,9 @@ TEST(a_read_sees_the_latest_write)
     possible("ra ra0");
     possible("w1 w1. ra ra1");
     possible("w1 w1. w2 w2. ra ra2");
-    impossible("w1 w1. ra ra0", "No order");
-    impossible("w1 w1. w2 w2. ra ra1", "No order");
-    impossible("w1 w1. w2 w2. ra ra2 rb rb1", "No order");
+    impossible("w1 w1. ra ra0", "no single order");
+    impossible("w1 w1. w2 w2. ra ra1", "no single order");
+    impossible("w1 w1. w2 w2. ra ra2 rb rb1", "no single order");
 }
 
 TEST(what_overlaps_may_happen_in_any_order)
@@ -96,9 +96,9 @@ TEST(what_overlaps_may_happen_in_any_order)
     possible("w1 w2 w1. w2. ra ra1");
     possible("w1 w2 w1. w2. ra ra2");
     possible("w1 w1. w2 ra rb ra2 rb1 w2.");
-    impossible("w1 w1. w2 ra ra2 rb rb1 w2.", "No order");
-    impossible("w1 w2 w1. w2. ra ra1 rb rb2", "No order");
-    impossible("w1 ra ra1 rb rb0 w1.", "No order");
+    impossible("w1 w1. w2 ra ra2 rb rb1 w2.", "no single order");
+    impossible("w1 w2 w1. w2. ra ra1 rb rb2", "no single order");
+    impossible("w1 ra ra1 rb rb0 w1.", "no single order");
 }
 
 /* ---- Outcomes ------------------------------------------------------------ */
@@ -108,9 +108,9 @@ TEST(an_unknown_write_may_happen_late_or_never)
     possible("w1 ra ra0 rb rb0");
     possible("w1 ra ra0 rb rb1");
     possible("w1 w2 w2. ra ra2 rb rb1 rc rc1");
-    impossible("w1 ra ra1 rb rb0", "No order");
-    impossible("w1 w2 w2. ra ra1 rb rb2 rc rc1", "No order");
-    impossible("w1 ra ra1 w2 w2. rb rb1", "No order");
+    impossible("w1 ra ra1 rb rb0", "no single order");
+    impossible("w1 w2 w2. ra ra1 rb rb2 rc rc1", "no single order");
+    impossible("w1 ra ra1 w2 w2. rb rb1", "no single order");
 }
 
 TEST(a_refused_write_never_happens)

@@ -74,8 +74,7 @@ TEST(keys_of_all_kinds_are_understood)
     pty_wait_event(&pty, 17);
     pty_type(&pty, "rS1.term=2\r"); /* never again */
     pty_wait_for(
-        &pty,
-        "'S1.term=2': the condition is never true in the rest of the scenario");
+        &pty, "'S1.term=2': no later event meets the condition that you typed");
     pty_type(&pty, "g1");
     pty_wait_for(&pty, "go to event: 1");
     pty_type(&pty, "\033"); /* alone: Escape */

@@ -91,7 +91,8 @@ TEST(each_input_of_a_core_is_an_event)
     trace(&t, false, 0);
     tui_open_traces(&tui, directories, 1);
     tui_assert_shows(&tui, "\n event 0/6\n");
-    tui_assert_shows(&tui, " Trace replay (S1 is the first file you named)");
+    tui_assert_shows(&tui,
+                     " Trace replay (S1 is the first argument of --replay)");
     for (size_t i = 0; i < T_COUNT(forward); i++) {
         forward[i] = tui_cells(&tui);
         tui_press(&tui, i + 1 < T_COUNT(forward) ? "n" : "");

@@ -257,9 +257,10 @@ TEST(a_struct_of_another_size_is_refused)
     struct replica_machine other = plain;
 
     other.state_bytes += 8;
-    assert_string_equal(loaded(&other, saved(&plain)),
-                        "the saved state's size differs from state_bytes, so a "
-                        "different build of the program wrote it");
+    assert_string_equal(
+        loaded(&other, saved(&plain)),
+        "the saved state's size differs from replica_machine.state_bytes; "
+        "another build may have saved it");
 }
 
 TEST(one_of_raftd_is_refused)

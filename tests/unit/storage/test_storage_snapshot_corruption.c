@@ -172,7 +172,7 @@ TEST(p14_damaged_snapshot_that_is_needed_is_refused)
         assert_non_null(strstr(fixture.error.text,
                                "d/snapshot-000000000000000f at offset "));
         assert_non_null(
-            strstr(fixture.error.text, "were only in this corrupt snapshot"));
+            strstr(fixture.error.text, "was in that corrupt snapshot file"));
         fault_files_flip(fixture.disk, "snapshot-000000000000000f", (size_t)at,
                          4);
     }
