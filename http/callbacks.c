@@ -87,10 +87,12 @@ static int respond_to_civetweb_error(struct mg_connection *connection,
 
     start_request(&request, connection);
     if (strcmp(message, "Malformed message") == 0) {
-        respond_error(&request, 431,
-                      "the request head does not end, within 16 KiB or in "
-                      "time, or holds control characters (a tab is one): send "
-                      "complete headers of at most 16 KiB, without tabs");
+        respond_error(
+            &request, 431,
+            "the request head does not end, within 16 KiB or in time, or holds "
+            "control characters (a tab is one): the HTTP headers were too "
+            "long, arrived too slowly, or contained a control character. Send "
+            "at most 16 KiB of headers, without tabs");
     } else if (status == 411) {
         respond_error(&request, 400, "Content-Length must be a number");
     } else if (encoding != NULL && strcasecmp(encoding, "chunked") != 0) {
@@ -100,10 +102,11 @@ static int respond_to_civetweb_error(struct mg_connection *connection,
                       "unknown method: use GET, HEAD, POST, PUT or DELETE, in "
                       "upper case");
     } else {
-        respond_error(&request, status,
-                      "not a request this server reads: the request is "
-                      "malformed. In a path, encode a space as %20 and each "
-                      "non-ASCII byte as %XX (\xc3\xb6 is %C3%B6)");
+        respond_error(
+            &request, status,
+            "not a request this server reads: the request is "
+            "malformed. In the path, write a space as %20, and percent-encode "
+            "non-ASCII characters (write \xc3\xb6 as %C3%B6)");
     }
     return 0;
 }

@@ -26,9 +26,8 @@ static void check_state(const struct raft *r)
 {
     const raft_index last_index = raft_log_last_index(&r->log);
 
-    raft_assert_or(
-        r->last_applied <= r->applying_index,
-        "last_applied is beyond the entries given to the state machine");
+    raft_assert_or(r->last_applied <= r->applying_index,
+                   "last_applied must not exceed applying_index");
     raft_assert_or(r->applying_index <= r->commit_index,
                    "an uncommitted entry was given to the state machine");
     raft_assert_or(r->commit_index <= last_index,
@@ -61,9 +60,9 @@ static void check_snapshot(const struct raft *r)
                    "the snapshot covers entries that have not been applied");
     raft_assert_or(raft_log_has(&r->log, s->last_index, s->last_term),
                    "the log conflicts with the snapshot's last entry");
-    raft_assert_or(s->config.index <= s->last_index,
-                   "the snapshot's configuration comes from an entry that the "
-                   "snapshot does not cover");
+    raft_assert_or(
+        s->config.index <= s->last_index,
+        "a snapshot's configuration must not be newer than its last entry");
     raft_assert_or(r->receiving.bytes_stored <= r->receiving.file_bytes,
                    "received more bytes than the snapshot contains");
 }
@@ -80,9 +79,10 @@ static void check_leader(const struct raft *r)
         raft_assert_or(
             r->next_index[slot] <= last_index + 1,
             "next_index is too far past the end of the leader's log");
-        /* If a follower's disk loses entries, next_index can fall to
-         * match_index or below. To detect the loss, the leader needs request
-         * timestamps, which only options.lease provides (progress.c). */
+        /* next_index must stay above match_index, but we can assert that only
+         * with options.lease. Without that option, the leader never resets
+         * match_index when a follower's disk loses entries, although next_index
+         * falls (see raft_progress_lost()). */
         if (r->config.members[slot].id != r->settings.id &&
             r->settings.options.lease) {
             raft_assert_or(r->match_index[slot] < r->next_index[slot],

@@ -175,7 +175,8 @@ static void narrate_vote(const struct step *step)
          * (RV_1). */
         NARRATE(step, SENTENCE_MINOR,
                 "@ vote(s) for S%llu while in term %llu, although the request "
-                "is for term %llu. Raft's rules normally prevent this.",
+                "is for term %llu. This is possible only because a Raft rule "
+                "that compares terms is disabled.",
                 from, (ull)step->after->current_term, (ull)rv->asked_term);
     } else if (has_rule(step, RV_2, true)) {
         NARRATE(step, SENTENCE_MINOR, "@ vote(s) for S%llu in term %llu.", from,
@@ -195,13 +196,16 @@ static void narrate_vote(const struct step *step)
     } else if (has_rule(step, PV_2, false) &&
                rv->asked_term > step->after->current_term) {
         NARRATE(step, SENTENCE_MINOR,
-                "@ reject(s) S%llu's PreVote: a server grants no PreVote while "
-                "it is writing a vote to disk.",
+                "@ reject(s) S%llu's PreVote: a vote in the current election "
+                "is still being written to disk, and a new election would "
+                "interrupt that one.",
                 from);
     } else if (has_rule(step, RV_1, true) || has_rule(step, PV_2, false)) {
         NARRATE(step, SENTENCE_MINOR,
-                "@ reject(s) S%llu's %s: term %llu has already begun.", from,
-                request, (ull)step->after->current_term);
+                "@ reject(s) S%llu's %s for term %llu: term %llu has already "
+                "begun.",
+                from, request, (ull)rv->asked_term,
+                (ull)step->after->current_term);
     } else if (has_rule(step, MB_8, true) && step->after->leader_id != 0) {
         NARRATE(step, SENTENCE_MINOR,
                 "@ ignore(s) S%llu's %s: the current leader, S%llu, was "
@@ -264,9 +268,8 @@ static void narrate_appended_entries(const struct step *step)
         char deleted[NARRATE_ENTRY_RANGE_BYTES];
 
         NARRATE(step, SENTENCE_MAJOR,
-                "@ delete(s) %s: the leader has a conflicting entry %llu, from "
-                "term "
-                "%llu.",
+                "@ delete(s) %s: at index %llu, the leader's log has a "
+                "different entry, from term %llu.",
                 narrate_entry_range(first, step->before->entry_count, deleted),
                 (ull)first, (ull)server_state_entry(step->after, first)->term);
     }

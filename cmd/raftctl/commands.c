@@ -16,8 +16,8 @@
 #define COMMANDS_HELP                                                         \
     "Commands:\n"                                                             \
     "  status                 show each member's role, term and progress\n"   \
-    "  why [INDEX]            explain what the cluster is waiting for;\n"     \
-    "                         with INDEX, why that entry is uncommitted\n"    \
+    "  why                    explain what the cluster is waiting for\n"      \
+    "  why INDEX              explain why this log entry is uncommitted\n"    \
     "  log FILE...            print the entries in a server's log-* files\n"  \
     "  member                 list the members with IDs and addresses\n"      \
     "  member add HOST:PORT   add the server with this Raft address\n"        \
@@ -49,8 +49,7 @@
     "  75  the lock was not acquired (lock --try or lock --timeout)\n"    \
     "  76  the lock was lost while COMMAND was running\n"                 \
     "\n"                                                                  \
-    "If \"raftctl lock\" holds the lock until COMMAND ends, it exits\n"   \
-    "with the status of COMMAND.\n"
+    "\"raftctl lock\" exits with COMMAND's status unless the lock fails.\n"
 
 static const struct command {
     const char *name;

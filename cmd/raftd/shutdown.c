@@ -14,8 +14,8 @@ enum { CLOSE_S = 1 };
 _Static_assert(HTTP_SHUTDOWN_PEERS_MS + STOP_TRANSFER_MS + STOP_DRAIN_MS +
                        CLOSE_S * 1000 + 200 <=
                    3000,
-               "reduce the timeouts in this sum: they must total at most 2.8 "
-               "s, so that POST /shutdown finishes within 3 s");
+               "the timeouts in this sum exceed the 3 seconds that POST "
+               "/shutdown may take: reduce one of them");
 
 static volatile sig_atomic_t exit_code = EXIT_SUCCESS;
 

@@ -225,11 +225,11 @@ static int check_rewritten(const struct snapshot_file_writer *w,
     if (!w->is_rewritten || w->metadata.checksum == w->rewritten_checksum) {
         return 0;
     }
-    return fail_corrupt(
-        error, &w->disk, w->file.name, 0,
-        "cannot repair the corrupt snapshot: this server wrote it again, but "
-        "the checksum differs from the original's. After the next write, a "
-        "newer snapshot can replace the corrupt one");
+    return fail_corrupt(error, &w->disk, w->file.name, 0,
+                        "cannot repair the corrupt snapshot: a copy rebuilt "
+                        "from the state machine has a different checksum. Only "
+                        "a snapshot at a higher log index can replace the "
+                        "file, so write any key and then take a snapshot");
 }
 
 /* Gives the snapshot file its final name, and deletes older snapshots.
@@ -256,9 +256,9 @@ static int publish(struct snapshot_file_writer *w, struct storage_error *error)
     atomic_store(&s->hit_quota, false);
     (void)pthread_mutex_lock(&s->mutex);
     s->snapshot_index = index > s->snapshot_index ? index : s->snapshot_index;
-    /* A whole snapshot has just fit on the disk, so assume that we are under
-     * the quota again. The next storage_measure_space() checks this
-     * assumption. */
+    /* We have just written a whole snapshot successfully, so forget any earlier
+     * disk quota error. If we are still over quota, the next
+     * storage_measure_space() will notice. */
     s->stats.is_over_quota = false;
     (void)pthread_mutex_unlock(&s->mutex);
     snapshots_remove_before(&w->disk, snapshot_newest(s));

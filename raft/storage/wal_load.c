@@ -114,10 +114,9 @@ static int check_follows(const struct storage *s, uint32_t number,
     const bool is_first = before->at == 0;
 
     if (!is_first && before->at < header->previous_end) {
-        return fail_corrupt(
-            error, &s->disk, before->file.name, before->at,
-            "corrupt log record: a crash cannot be the cause, because the next "
-            "log file shows that the record was completely written to disk");
+        return fail_corrupt(error, &s->disk, before->file.name, before->at,
+                            "corrupt log record: the record was damaged after "
+                            "it had been completely written to disk");
     }
     if (header->number != number || header->first_index == 0 ||
         (!is_first && (header->previous_end != before->at ||
@@ -155,8 +154,8 @@ static const char *record_problem(const struct loaded_wal *loaded,
     const raft_index next = next_of(loaded);
 
     if (record->durable < BLOCK_BYTES || record->durable > at) {
-        return "corrupt log record: the header field that says how much of the "
-               "file had been synced to disk is out of range";
+        return "corrupt log record: its header records how much of the file "
+               "had been fsynced, and that offset is out of range";
     }
     switch (record->type) {
     case RECORD_ENTRY:
@@ -193,10 +192,11 @@ static void replay_record(struct loaded_wal *loaded,
     loaded->record_count++;
     if (record->type == RECORD_TRUNCATE &&
         record->index < loaded->first_index) {
-        /* Suppose that compaction left only the log files from index 100 on,
-         * and this record deletes entries from 90 on. Then all entries loaded
-         * so far are gone, and the next one has index 90. The snapshot covers 1
-         * to 89. */
+        /* This truncation reaches back into a log file that compaction has
+         * since deleted. Suppose that the oldest remaining file starts at index
+         * 100, and a leader later overwrote the entries from 90 on. Then we
+         * drop everything loaded so far, and continue at 90. The snapshot
+         * covers the earlier entries. */
         loaded->first_index = record->index;
         loaded->count = 0;
     } else if (record->type == RECORD_TRUNCATE) {

@@ -102,7 +102,7 @@ next=\"give an address of this machine, and a free port that this user is allowe
 run_raftd -haddr "$host:0" -raddr "$host:0" "$work/file"
 same "a directory that is a file: exit code" "$code" 74
 like "a directory that is a file: names it" "$said" "*\"can't use the directory\"*$work/file*\
-next=\"check its path, permissions and free space\"*"
+next=\"check the data directory's path, permissions and free space\"*"
 ln -s one "$work/link"
 run_raftd -haddr "$host:0" -raddr "$host:0" "$work/link"
 same "a link to a directory: exit code" "$code" 74
@@ -133,10 +133,10 @@ wait_until 10 served_again || fail "the cluster of one does not come back"
 request "http://${http[1]}/key/a?level=consistent"
 same "it kept its data" "$status:$body" '200:{"a":"1"}'
 same "lines on flags that nobody gave" \
-    "$(grep -c 'peers cannot change the cluster' "${log[1]}" || true)" 0
+    "$(grep -c 'the server stays in that cluster' "${log[1]}" || true)" 0
 place 2
 peers=${raft[2]},${raft[1]} start_node 2
-noticed() { grep -q 'an existing cluster to add this server' "${log[2]}"; }
+noticed() { grep -q 'a cluster. To add this server to that cluster' "${log[2]}"; }
 wait_until 10 noticed || fail "a stranger founds beside another cluster"
 ! grep -q 'msg="bootstrapped' "${log[2]}" || fail "a stranger founded"
 passed=$((passed + 1))
@@ -153,7 +153,7 @@ like "a damaged log: names the file" "$said" \
     "*\"the data directory is corrupt\"*$(basename "$file")*"
 like "a damaged log: names the offset" "$said" "*offset*"
 like "a damaged log: an older copy is no way out" "$said" \
-    "*next=*empty directory*docs/membership.md*Never start it from an older copy*only voter*"
+    "*next=*empty directory*never with an older copy*docs/membership.md*Otherwise*force-new-cluster*"
 cp "$work/copy" "$file"
 start_alone "$work/one" --election-timeout 150-300 --heartbeat 50
 served_thrice() { (($(grep -c 'msg="server started"' "${log[1]}") == 3)) && served; }

@@ -128,13 +128,14 @@ static bool check_commit_index(struct checker *checker,
         current->commit_index <= current->last_index) {
         return true;
     }
-    checker_fail(checker, "commit_index",
-                 current->commit_index > current->last_index
-                     ? "S%llu moved its commit index from %llu to %llu, past "
-                       "the end of its log"
-                     : "S%llu moved its commit index from %llu to %llu",
-                 (ull)previous->id, (ull)previous->commit_index,
-                 (ull)current->commit_index);
+    checker_fail(
+        checker, "commit_index",
+        current->commit_index > current->last_index
+            ? "S%llu moved its commit index from %llu to %llu, past "
+              "the end of its log"
+            : "S%llu moved its commit index backward, from %llu to %llu",
+        (ull)previous->id, (ull)previous->commit_index,
+        (ull)current->commit_index);
     return false;
 }
 
@@ -247,9 +248,9 @@ void checker_step(struct checker *checker, size_t server_index,
     if (current.commit_index > previous.commit_index) {
         checker_see_commit(checker, server_index, core, previous.commit_index);
     }
-    /* Record the server's new configuration only after checker_see_commit().
-     * That function must count majorities in the old configuration, under which
-     * the entries were committed. */
+    /* In one step, a leader can commit entries and then append a new
+     * configuration. The commit had to be checked against the old
+     * configuration, so record the new one only now. */
     if (out->config_changed) {
         server->config = *raft_config_of(core);
     }

@@ -124,9 +124,9 @@ static void print_timeout(const struct trace *trace,
     if (event->sent_count > 0 || to->role != RAFT_FOLLOWER) {
         fprintf(trace->out, "timeout  S%zu", event->server_index + 1);
     } else {
-        /* The server's timer expired, but it started no election (perhaps it is
-         * not a voter). In a scenario file, `timeout` must start an election,
-         * so print `tick` instead. */
+        /* The server's timer expired without starting an election. The
+         * `timeout` command waits for an election, so it would fail here. Use
+         * `tick`, which just advances the clock. */
         fprintf(trace->out, "tick     S%zu %u at-once", event->server_index + 1,
                 explore_settings(trace->search->model, 1).election_ticks_max);
     }
@@ -297,8 +297,8 @@ void counterexample_print(struct explore_search *search, FILE *out)
     fprintf(out,
             "# Found by raftsim --explore --world %s, %u events from the "
             "initial state.\n"
-            "# No shorter counterexample exists within the bounds of that "
-            "model (--world).\n",
+            "# The model checker found no shorter path to a violation in this "
+            "model.\n",
             search->model->name, search->depth);
     print_setup(search->model, out);
     print_steps(&trace, search->violation_state);
@@ -324,17 +324,16 @@ static const char *verdict(enum player_result result, const char *text,
     snprintf(property, sizeof(property), "%.*s", (int)strcspn(violation, " "),
              violation);
     if (result != PLAYER_FAILED && strncmp(property, "Sec", 3) == 0) {
-        return "NOT confirmed by a replay; the violation may still be real, "
-               "because a replay omits some checks of membership, snapshots "
-               "and reads";
+        return "NOT confirmed by a replay. A replay runs fewer safety checks "
+               "than the model checker, so it can miss a real violation";
     }
     if (result != PLAYER_FAILED) {
         return "NOT confirmed by a replay";
     }
     return strstr(text, property) != NULL
                ? "confirmed by a replay"
-               : "NOT confirmed: the replay stops at a different failure "
-                 "before it reaches this violation";
+               : "NOT confirmed: replaying the counterexample gave a different "
+                 "failure than the one that the model checker found";
 }
 
 static void play(const char *path, const char *violation, FILE *out)

@@ -106,11 +106,11 @@ static void write_whole(FILE *out, const struct chaos_verdict *verdict,
           : verdict->problem == CHAOS_SAFETY_VIOLATION
               ? "# Replaying this scenario does not reproduce the failure: "
                 "please report this as a bug in raftsim.\n"
-              : "# This is the complete run. The failure was found by the "
-                "checks at the end of a\n"
-                "# random run, which a replay omits. A replay therefore "
-                "reports no failure, and\n"
-                "# raftsim cannot reduce the run to a shorter scenario.\n",
+              : "# This run failed a check that only raftsim --random makes, "
+                "at the end of a run.\n"
+                "# Replaying this file therefore reports no failure.\n"
+                "# The scenario was not shortened, because that needs a replay "
+                "that fails.\n",
           out);
     fputs(scenario_out, out);
 }

@@ -173,8 +173,8 @@ static const char *rejection_reason(const struct player *player,
     case KV_SESSION_ENDED:
         return "there is no such session";
     case KV_STALE_SEQUENCE:
-        return "the session has already made a write with a higher sequence "
-               "number";
+        return "this write is out of date: its session has already used a "
+               "higher sequence number";
     case KV_NO_SESSION:
     case KV_DONE:
     case KV_TXN_TOO_LARGE:
@@ -212,8 +212,8 @@ static bool resolve_write(struct player *player,
         answer.outcome = answer.reason == NULL ? PLAYER_DONE : PLAYER_REJECTED;
     } else {
         answer.outcome = PLAYER_REJECTED;
-        answer.reason =
-            "a different entry was committed at the write's log index";
+        answer.reason = "the write was lost, because another leader's entry "
+                        "replaced it in the log";
     }
     player_notify_result(player, write->server_index, &answer);
     return true;
@@ -263,8 +263,8 @@ void player_on_read_answered(void *self, size_t server_index,
                               issued->index);
     }
     if (read->read_id != answer->read_id) {
-        /* The server has since received a newer client read. Only the newest
-         * read's result is reported. */
+        /* This answer is for an older read. We report only the result of each
+         * server's latest read. */
         return;
     }
     if (answer->confirmed) {

@@ -87,7 +87,7 @@ static void put_line(struct canvas *canvas, const char *text)
 
 static void put_legend(struct canvas *canvas)
 {
-    put_line(canvas, " [t] on disk  (t) not on disk  " CANVAS_CHECK
+    put_line(canvas, " [term] on disk  (term) not on disk  " CANVAS_CHECK
                      " applied  c committed  * new ");
 }
 
@@ -138,8 +138,8 @@ static void share_rows(struct panels *panels)
         size_t wanted = rounds[i].up_to;
 
         if (panel == WHY && wanted < panels->first_rule) {
-            /* The WHY panel explains Raft rules. Ask for enough rows that its
-             * first explanation is not cut off. */
+            /* The WHY panel explains Raft rules. Make it tall enough to show
+             * its first explanation in full. */
             wanted = panels->first_rule;
         }
         wanted = wanted < rows ? wanted : rows;
@@ -265,20 +265,20 @@ static const struct help_line lines[] = {
      "leader, candidate, follower, in a PreVote round, crashed"},
     {"el 12, hb 3",
      "ticks until the election timeout (el) or next heartbeat (hb)"},
-    {"*", "this event changed the server, or sent the message"},
+    {"*", "marks a server changed, or a message sent, by the current event"},
     {"[4]  (4)",
      "an entry from term 4: [4] is on disk, (4) is not on disk yet"},
     {"x=4  n  c",
      "the entry is a command (x=4), no-op (n) or configuration (c)"},
-    {CANVAS_CHECK "  c",
-     "the entry is applied; c means committed but not yet applied"},
+    {CANVAS_CHECK, "this log entry has been applied to the state machine"},
+    {"c", "this log entry is committed, but not yet applied"},
     {"*  x", "the event added (*) or deleted (x) this entry"},
     {"(4) (S1)", "a term or vote that is not yet on disk"},
     {NULL, ""},
     {NULL, "Rules"},
     {"Fig2:AE.3",
      "Figure 2, AppendEntries, receiver step 3; see docs/paper-map.md"},
-    {"no:", "the rule on this line did not apply: its condition was false"},
+    {"no:", "this Raft rule did not fire, because its condition was false"},
     {NULL, ""},
     {NULL, "Commands for the : prompt and scenario files (see "
            "docs/scenarios.md)"},

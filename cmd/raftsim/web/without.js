@@ -1,8 +1,8 @@
-// without.js - lets the user turn off one of Raft's rules, and searches random scenarios for a
-// resulting safety violation (Figure 3 of the Raft paper).
+/* without.js - lets the user turn off one of Raft's rules, and searches random scenarios for a
+ * resulting safety violation (Figure 3 of the Raft paper). */
 
-// The Raft rules for which the page offers to search for a safety violation. With one of these
-// rules turned off, random scenarios soon find a violation. raft/rules.h explains the names.
+// The rules that the user can turn off for a random search. Without any one of them, Raft soon
+// fails. raft/rules.h explains the names.
 const SEARCHABLE = ['RV_2', 'CND_2', 'UP_1', 'LDR_4', 'CM_1', 'PS_1', 'AE_1', 'AE_2', 'AE_3'];
 // Matches the scenario option that turns a Raft rule off (without=RULE) or on (with=RULE). The
 // groups capture the start of the line, the word "with" or "without", and the rule's name.
@@ -71,15 +71,15 @@ async function goWithout(tag, seed = Date.now() % 1e9 + 1) {
       lines = randomScenario(tag, any);
       harm = await harmOf(player, lines);
     }
-    // The search tries hundreds of scenarios per second. To show progress cheaply, draw
-    // only about three of them per second.
+    // This loop tries hundreds of random scenarios per second. Drawing them all would slow it down,
+    // so draw only about three per second to show progress.
     if (began > drawn + 330 && player.text) {
       [view, drawn] = [player.look(LAST), began];
       ring.draw(clusterHere());
       redraw('logs', view.servers, drawLogs);
       view = here;
     }
-    put(byId('now'), {text: `Searching for a safety violation: tried ${countScenarios(count)} without this rule …`});
+    put(byId('now'), {text: `Searching for a safety violation with rule ${tag} disabled: tried ${countScenarios(count)} …`});
     await new Promise((done) => { setTimeout(done); });
     // Abandon the search if the user has moved on to something else, such as another scenario or
     // tab.
@@ -87,7 +87,7 @@ async function goWithout(tag, seed = Date.now() % 1e9 + 1) {
   }
   const found = await shorten(player, lines, harm);
   openText(['title Raft without a rule', ...found,
-    `say The search tried ${countScenarios(count)}, and found this violation. Tick the checkbox at the top to see the same scenario with the rule.`, ''].join('\n'));
+    `say The simulator found this violation after trying ${countScenarios(count)} with rule ${tag} disabled. If you tick the checkbox at the top, the simulator replays this scenario with the rule enabled.`, ''].join('\n'));
   run();
 }
 
@@ -128,7 +128,10 @@ function drawSwitch(text = played) {
 }
 
 // Returns a sentence that names a violated property of Figure 3, and says what the property requires.
-const violationText = (place) => `This violates ${rules.get(place).says.replace(': ', ', which requires that ')}`;
+function violationText(place) {
+  const [, property, requirement] = /(.*?): (.*)/.exec(rules.get(place).says);
+  return `This violates ${property}, which requires that ${requirement}`;
+}
 
 // Describes the safety violation at the event on display, in a scenario that runs with a Raft rule
 // disabled. Returns two sentences: what went wrong, and which property of Figure 3 was violated (''

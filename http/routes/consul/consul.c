@@ -112,15 +112,16 @@ int consul_check_request(struct http_request *request)
                       {"ns", "default", 400},
                       {"partition", "default", 400}};
     struct consul_param value;
-    char reason[128];
+    char reason[160];
 
     for (size_t i = 0; i < sizeof(parameters) / sizeof(parameters[0]); i++) {
         if (consul_find_param(request, parameters[i].name, &value) &&
             value.bytes > 0 && strcmp(value.text, parameters[i].only) != 0) {
-            (void)snprintf(reason, sizeof(reason),
-                           "the only %s here is %s: this server supports no "
-                           "other value for that query parameter",
-                           parameters[i].name, parameters[i].only);
+            (void)snprintf(
+                reason, sizeof(reason),
+                "the only %s here is %s: this server supports no other value "
+                "for that query parameter, so you can omit it",
+                parameters[i].name, parameters[i].only);
             return respond_error(request, parameters[i].status, reason);
         }
     }
@@ -244,11 +245,9 @@ int consul_unknown_route(struct http_request *request)
         return respond_error(request, 401, "ACL support disabled");
     }
     if (strstr(unsupported, word) != NULL) {
-        return respond_error(
-            request, 501,
-            "this server keeps keys and sessions: it implements Consul's APIs "
-            "for keys and sessions, but not the service catalog or the API "
-            "that you requested");
+        return respond_error(request, 501,
+                             "this server keeps keys and sessions: the Consul "
+                             "API that you requested is not supported");
     }
     return response_send(
         request, &(struct http_response){.status = 404, .consul_index = 1});

@@ -53,14 +53,14 @@ static void add_member(struct raft_config *config, raft_server_id id,
     snprintf(member->address, sizeof member->address, "%s", address);
 }
 
-/* Creates a cluster whose only member is this server. The configuration omits
- * the server's name, because a server that joins later might run a version too
- * old to decode names. The name is added by a later membership change, if all
- * members support names. */
+/* Creates a cluster whose only member is this server. */
 int bootstrap_alone(struct server *server)
 {
     struct raft_config config = {0};
 
+    /* Leave out this server's name. Future members will receive this log entry,
+     * and older releases cannot decode names. The name is filled in when an
+     * operator changes the membership, if all members support names. */
     add_member(&config, storage_identity(server->storage)->server_id,
                server->raft_advertise);
     return create_cluster(server, &config, true);
@@ -124,11 +124,9 @@ bool bootstrap_is_listed_peer(const struct server *server,
 
 /* ---- Deciding which of the initial servers creates the cluster ----------- */
 
-/* Exactly one of the initial servers must create the cluster. Each server
- * announces its own address to the others, and the server whose address sorts
- * first is chosen. The --peers lists are not used for this, because their order
- * and spelling may differ between servers. If two servers announce the same
- * address, neither creates a cluster. */
+/* Exactly one of the initial servers (--peers) must create the cluster. They
+ * all connect to each other, and the one whose address sorts first creates it.
+ * For the others, this function reports what they are waiting for. */
 void bootstrap_wait_reason(const struct server *server, char *reason,
                            size_t bytes)
 {
@@ -146,9 +144,7 @@ void bootstrap_wait_reason(const struct server *server, char *reason,
         if (hello == NULL) {
             missing = missing != NULL ? missing : peer;
         } else if (hello->cluster_id != 0) {
-            snprintf(reason, bytes,
-                     "an existing cluster to add this server: %s is already a "
-                     "member; use %s%s",
+            snprintf(reason, bytes, "%s already belongs to a cluster. %s%s",
                      peer, server->options->advice->to_add,
                      server->options->advice->if_majority_lost);
             return;
@@ -159,21 +155,27 @@ void bootstrap_wait_reason(const struct server *server, char *reason,
              * that peer, because otherwise both servers might create one. */
             older = peer;
         } else if (strcmp(hello->raft_address, first) <= 0) {
+            /* Compare the addresses that the servers announce, because --peers
+             * may be ordered or spelled differently on each server. On a tie,
+             * both servers wait, so neither creates a cluster. */
             first = hello->raft_address;
             bootstrapper = peer;
         }
     }
     *reason = '\0';
     if (missing != NULL) {
-        snprintf(reason, bytes, "%s to be up", missing);
+        snprintf(reason, bytes, "%s is not up yet", missing);
     } else if (older != NULL) {
-        snprintf(reason, bytes,
-                 "%s: that server runs an older version. Upgrade that server, "
-                 "or list it first in its own peer list: in older versions, "
-                 "the first peer creates the cluster",
-                 older);
+        snprintf(
+            reason, bytes,
+            "%s runs an older version and has not created the cluster. Upgrade "
+            "that server, or put its own address first in its peer list",
+            older);
     } else if (bootstrapper != NULL) {
-        snprintf(reason, bytes, "%s to bootstrap the cluster", bootstrapper);
+        snprintf(reason, bytes,
+                 "%s has not bootstrapped the cluster yet; the peer whose "
+                 "address sorts first does that",
+                 bootstrapper);
     }
 }
 
@@ -224,31 +226,31 @@ void bootstrap_check_peers(struct server *server, char *reason, size_t bytes)
             peer.open ? net_hello_of(server->net, peer.server_id) : NULL;
 
         if (peer.other_machine[0] != '\0') {
-            snprintf(
-                reason, bytes,
-                "%s: that server runs the state machine '%s' instead of '%s'",
-                peer.address, peer.other_machine,
-                server->options->machine_name);
+            snprintf(reason, bytes,
+                     "%s runs the state machine '%s' instead of '%s'",
+                     peer.address, peer.other_machine,
+                     server->options->machine_name);
             return;
         }
-        /* Compare --peers lists only with connected peers that have no cluster
-         * yet. Also skip older versions, which send nothing about their list
-         * (initial_count is 0). */
+        /* Next, check that this peer was given the same --peers list as we
+         * were. Skip a peer that is disconnected, already has a cluster, or
+         * sent nothing about its list (older versions do not). */
         if (hello == NULL || hello->cluster_id != 0 ||
             hello->details.initial_count == 0) {
             continue;
         }
         if (lists_differ(server, own_sum, &hello->details)) {
             snprintf(reason, bytes,
-                     "%s: that server lists different initial servers than "
-                     "this one; give every server the same %s",
+                     "%s lists different initial servers than this one; give "
+                     "every server the same %s",
                      peer.address, server->options->advice->peers_setting);
             return;
         }
         if (*reason == '\0' && hello->details.initial_id_sum == 0) {
-            snprintf(reason, bytes,
-                     "%s to connect to all of the cluster's initial servers",
-                     peer.address);
+            snprintf(
+                reason, bytes,
+                "%s has not yet connected to every server in its peer list",
+                peer.address);
         }
     }
 }

@@ -20,13 +20,11 @@ enum {
     /* The operator may have started the new server as a single-server cluster.
      * We wait this long for it to leave that cluster and join ours. */
     SWITCH_S = 3,
-    /* The shortest that we wait for a new server to answer our connection. This
-     * applies when the request to add it has spent most of its time in the
-     * queue. */
+    /* We always give a new server at least this long to answer our connection,
+     * even if the client's request is about to time out. */
     MIN_DIAL_MS = 200,
-    /* When a member turns out to have a new id (its disk was wiped), we must
-     * reconnect to it. We wait at least this long before failing the membership
-     * change. */
+    /* A member whose disk was wiped comes back with a new id, so we connect to
+     * it afresh, as a new server. We give it at least this long to answer. */
     REPLACEMENT_MS = 1000
 };
 
@@ -207,9 +205,11 @@ static void drop(struct changes *c, size_t i)
             following * sizeof c->maybe_replaced[0]);
 }
 
-/* Handles server `id` being listed twice, under two addresses, by removing
- * wanted.members[i]. If the remaining address is unreachable or outdated, the
- * server gets the removed address instead. */
+/* Handles a request that adds server `id` a second time, under another address.
+ * Drops the second entry, wanted.members[i].
+ *
+ * The server normally keeps its first address. It takes the second address if
+ * the first is unreachable, or if the server is known to have moved. */
 static void merge_duplicate(struct server *server, size_t i, raft_server_id id)
 {
     struct changes *c = &server->changes;
@@ -242,9 +242,8 @@ check_compatible(const struct server *server, const struct net_peer_stats *peer,
         peer->protocol_version <
             server->machine.min_protocol_version(server->machine.self)) {
         return fail(reason, bytes,
-                    "%s is too old to read what this cluster holds: that "
-                    "server's software version does not support the cluster's "
-                    "data; upgrade it, then try again",
+                    "%s is too old to read what this cluster holds: upgrade "
+                    "that server's software, then try again",
                     peer->address);
     }
     return NEW_MEMBERS_READY;
@@ -265,11 +264,11 @@ static enum new_members_state identify(struct server *server, size_t i,
         return NEW_MEMBERS_WAITING;
     }
     if (expected_id != 0 && expected_id != peer.responder_id) {
-        return fail(
-            reason, bytes,
-            "another server than the one asked for answers at %s: its id "
-            "differs from the id in the request; check the address and the id",
-            member->address);
+        return fail(reason, bytes,
+                    "another server than the one asked for answers at %s: the "
+                    "server at that address does not have the id that your "
+                    "request gives; check the address and the id",
+                    member->address);
     }
     if (new_members_is_listed(&c->wanted, peer.responder_id, i)) {
         if (request_params_of(c->request)->change != REQUEST_MEMBERS_ADD) {
@@ -280,9 +279,9 @@ static enum new_members_state identify(struct server *server, size_t i,
     }
     if (is_member(server, peer.responder_id)) {
         return fail(reason, bytes,
-                    "at %s is a member that has another address: the server "
-                    "that you are adding is already a member under another "
-                    "address; remove it first, then add it at its new address",
+                    "at %s is a member that has another address: that server "
+                    "is already in the cluster under a different address. To "
+                    "move it, remove it first, then add it at its new address",
                     member->address);
     }
     if (!peer.open && !peer.foreign && peer.other_machine[0] == '\0') {
@@ -308,8 +307,9 @@ static enum new_members_state recheck_identity(const struct server *server,
         return NEW_MEMBERS_READY;
     }
     return fail(reason, bytes,
-                "%s is not the server it was before: a different server now "
-                "responds at that address; try again",
+                "%s is not the server it was before: the server at that "
+                "address was replaced during the membership change. Try again "
+                "to add the replacement",
                 member->address);
 }
 
@@ -366,9 +366,9 @@ static void ask_to_switch(struct server *server)
 {
     struct changes *c = &server->changes;
 
-    /* We are about to ask other servers to join our cluster, so give up our own
-     * option to leave it (switch_cluster.c). If we left, they would have no
-     * leader. */
+    /* Make our own cluster permanent first. If it is new and still empty, we
+     * could otherwise be invited into another cluster too (switch_cluster.c).
+     * The servers that join us would then have no leader. */
     server_finalize_cluster_id(server);
     c->switch_requested = true;
     c->new_members_deadline_ns = net_clock_ns() + SWITCH_S * NS_PER_S;
@@ -391,18 +391,17 @@ static enum new_members_state switch_foreign_servers(struct server *server,
             ask_to_switch(server);
         }
         if (peer_at(server, member->address, &peer) && peer.declined) {
-            return fail(
-                reason, bytes,
-                "%s has a cluster of its own and stays in it: that server's "
-                "cluster holds data or is adding members, so it cannot join "
-                "this one; restart it with an empty directory",
-                member->address);
+            return fail(reason, bytes,
+                        "%s has a cluster of its own and stays in it: to add "
+                        "that server, restart it with an empty directory",
+                        member->address);
         }
-        snprintf(reason, bytes,
-                 "%s has not left its own cluster in time: the new server "
-                 "started as a single-server cluster, and has not yet switched "
-                 "to this cluster; check its log, then try again",
-                 member->address);
+        snprintf(
+            reason, bytes,
+            "%s has not left its own cluster in time: that server was started "
+            "as a separate cluster, and was asked to leave it and join this "
+            "one. Check that server's log messages, then try again",
+            member->address);
         return NEW_MEMBERS_WAITING;
     }
     return NEW_MEMBERS_READY;
@@ -436,8 +435,8 @@ bool new_members_declined(const struct server *server, char *reason,
 
     snprintf(reason, bytes,
              "a new server does not catch up with the log; the members are as "
-             "they were: the new server could not catch up, so it was not "
-             "added; check its disk and network, then add it again");
+             "they were: adding the server failed. Check its disk and network, "
+             "then add it again");
     for (size_t i = 0; i < wanted->member_count; i++) {
         const struct raft_member *member = &wanted->members[i];
         struct net_peer_stats peer;
@@ -449,17 +448,17 @@ bool new_members_declined(const struct server *server, char *reason,
         if (peer.open && !peer.connected) {
             snprintf(
                 reason, bytes,
-                "%s was invited and stays blank: the new server did not join. "
-                "If it was started with %s, only the servers in that list can "
-                "add it (see its log); the membership is unchanged",
+                "%s was invited and stays blank: that server did not accept "
+                "the request to join, so it was not added. If it has a %s "
+                "setting, check that the setting lists this cluster's leader",
                 member->address, server->options->advice->peers_setting);
             return true;
         }
         if (!peer.open) {
             snprintf(reason, bytes,
                      "%s does not answer any more; the members are as they "
-                     "were: the new server stopped responding, so it was not "
-                     "added; check that it is running, then add it again",
+                     "were: adding that server failed. Check that it is "
+                     "running, then add it again",
                      member->address);
         }
     }

@@ -11,12 +11,14 @@
 #include "net/replica/server.h"
 
 enum {
-    /* How long a server delays clients after creating a cluster. If it has
-     * merely lost its disk, its former peers will reveal that by connecting.
-     * They try every second. */
+    /* How long clients must wait after this server creates a cluster. If the
+     * server used to belong to another cluster, that cluster's members try to
+     * connect every second. We wait to hear from them before accepting any
+     * write. */
     GRACE_MS = 1100,
-    /* A connection from a former peer shows that we created our cluster by
-     * mistake. We reject clients for this long after each such connection. */
+    /* If another cluster looks for one of its members at our address, we are
+     * probably that member and have lost our disk. We reject clients for this
+     * long after each such attempt. */
     EXPECTED_FOR_MS = 5000
 };
 
@@ -46,8 +48,9 @@ bool self_bootstrap_must_yield(const struct server *server, char *reason,
     const struct self_bootstrap *self_bootstrap = &server->join.self_bootstrap;
     const char *const join = server->options->join;
 
-    /* Reject clients only if our cluster holds no data, and a peer recently
-     * looked for a different server at our address. */
+    /* Reject clients only if we seem to have lost our disk. There are two
+     * signs, and we need both: we hold no data, and another cluster recently
+     * looked for one of its members at our address. */
     if (!self_bootstrap_is_empty(server) || self_bootstrap->expected_ns == 0 ||
         net_clock_ns() - self_bootstrap->expected_ns >
             EXPECTED_FOR_MS * NS_PER_MS) {
@@ -58,28 +61,29 @@ bool self_bootstrap_must_yield(const struct server *server, char *reason,
     if (join_flag == NULL) {
         snprintf(
             reason, bytes,
-            "a member of another cluster, at %s, looks for the server that was "
-            "here: that cluster lists this server's address as a member's; add "
-            "this server with %s, or stop the server that is contacting it",
+            "the server at %s belongs to another cluster, which expects a "
+            "member at this server's address. %s. Otherwise, stop that cluster",
             self_bootstrap->expected_by.raft_address,
             server->options->advice->to_add);
         return true;
     }
     if (*join == '\0') {
-        snprintf(reason, bytes,
-                 "a member of another cluster looks for the server that was "
-                 "here: that cluster lists this server's address as a "
-                 "member's; to rejoin, start this server with %s %s, or stop "
-                 "the server that is contacting it",
-                 join_flag, self_bootstrap->expected_by.http_address);
+        snprintf(
+            reason, bytes,
+            "a member of another cluster looks for the server that was here: "
+            "this server has no data, but its address belongs to a member of "
+            "that cluster. To join that cluster, start this server with %s %s. "
+            "If that cluster is obsolete, stop its servers",
+            join_flag, self_bootstrap->expected_by.http_address);
         return true;
     }
     const char *const rejection = server->join.rejection_reason;
 
-    snprintf(reason, bytes,
-             "its own cluster holds nothing: this server has no data, and is "
-             "waiting for the cluster of %.150s to admit it%s%s",
-             join, *rejection == '\0' ? "" : ": ", rejection);
+    snprintf(
+        reason, bytes,
+        "its own cluster holds nothing: this server's single-server cluster "
+        "has no data, so it is waiting to join the cluster at %.150s%s%s",
+        join, *rejection == '\0' ? "" : ": ", rejection);
     return true;
 }
 
@@ -87,9 +91,9 @@ void self_bootstrap_on_expected(struct server *server,
                                 const struct net_hello *by)
 {
     struct self_bootstrap *self_bootstrap = &server->join.self_bootstrap;
-    char reason[384] = "this server's cluster has data of its own, so it "
-                       "cannot join the cluster that is contacting it: stop "
-                       "the cluster that you do not want to keep";
+    char reason[384] = "another cluster lists this server's address as a "
+                       "member, but this server already holds data for its own "
+                       "cluster: stop the cluster that you do not want to keep";
     struct log_line line;
 
     self_bootstrap->expected_by = *by;
@@ -98,11 +102,11 @@ void self_bootstrap_on_expected(struct server *server,
         return;
     }
     self_bootstrap->warned = true;
-    log_begin(
-        &line, LOG_WARN,
-        self_bootstrap_must_yield(server, reason, sizeof reason)
-            ? "rejecting all requests"
-            : "another cluster expects one of its members at this address");
+    log_begin(&line, LOG_WARN,
+              self_bootstrap_must_yield(server, reason, sizeof reason)
+                  ? "rejecting all requests"
+                  : "a server from a different cluster has mistaken this "
+                    "server for one of that cluster's members");
     log_text(&line, "why", reason);
     log_text(&line, "sought_by", by->raft_address);
     log_end(&line);

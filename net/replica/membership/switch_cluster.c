@@ -52,15 +52,15 @@ static int discard_old_cluster(struct server *server, uint64_t into)
 {
     struct storage_error error;
 
-    /* No write is pending, because a server that has ever proposed a write
-     * refuses to leave its cluster. */
+    /* Only a server that has never proposed a write may leave its cluster, so
+     * no write can be pending. */
     raft_assert(server->pending.count == 0);
     reads_complete_all(server, REQUEST_NOT_LEADER);
     writes_complete_all(server, REQUEST_NOT_LEADER);
     snapshots_complete_requests(
         server, REQUEST_FAILED,
-        "this server joins another cluster: the snapshot was cancelled, "
-        "because this server is leaving its current cluster");
+        "this server joins another cluster: it is discarding its current "
+        "state, so the snapshot that you requested was cancelled");
     snapshots_close(server);
     server->snapshots = (struct snapshots){0};
     raft_node_destroy(server->node);
@@ -110,9 +110,10 @@ static int switch_to(struct server *server, const struct net_hello *by)
     struct log_line line;
     int code;
 
-    log_begin(&line, LOG_INFO,
-              "this server is joining another cluster, and leaving the one "
-              "that it created, which has accepted no writes");
+    log_begin(
+        &line, LOG_INFO,
+        "this server is joining another cluster at that cluster's request. No "
+        "data is lost, because this server has accepted no writes");
     log_id(&line, "cluster", by->cluster_id);
     log_text(&line, "asked_by", by->raft_address);
     log_end(&line);
@@ -149,8 +150,9 @@ int switch_cluster_poll(struct server *server)
         return 0;
     }
     server->join.switch_requested_by = (struct net_hello){0};
-    /* Joining the peer's cluster erases our log. Decline if we hold data that
-     * the other cluster lacks, or if we are changing our own membership. */
+    /* A peer has asked us to leave our cluster and join its own, which would
+     * erase our log. Decline if that could lose data, or if we are in the
+     * middle of a membership change. */
     if (server->node == NULL || server->changes.request != NULL ||
         !may_switch_to(server, by.cluster_id)) {
         decline(server, &by);

@@ -77,12 +77,11 @@ bool target_config_is_replaced(const struct server *server,
     return false;
 }
 
-/* Copies the current voters into the new member list, leaving out any that the
- * request replaces.
+/* Copies the current voters into the new member list.
  *
- * Suppose that a voter's data directory is wiped, which gives the server a new
- * id. The operator adds the server again, at the same address. Its old id is
- * then left out here. */
+ * There is one exception. A voter whose disk was wiped comes back with a new
+ * id. If the request adds that voter's address again, its old id is left out of
+ * the list. */
 static void keep_current_voters(struct server *server,
                                 const struct request_params *params)
 {
@@ -286,17 +285,18 @@ bool target_config_has_quorum(const struct server *server, char *reason,
                 used > 0 ? ", " : "", label_of(server, member));
         }
     }
-    snprintf(reason, bytes,
-             "not heard: cannot reach %s. The change would leave %zu of %zu "
-             "members up, and each write needs %zu: nothing was changed",
-             unreachable, reachable, count, majority);
+    snprintf(
+        reason, bytes,
+        "not heard: the leader cannot reach %s. After the change, only %zu of "
+        "%zu members would be up, but writes need %zu: nothing was changed",
+        unreachable, reachable, count, majority);
     const char *const force_option = server->options->advice->force_option;
 
     if (force_option != NULL) {
         used = strlen(reason);
         snprintf(reason + used, bytes - used,
-                 ". Add %s to do it anyway; writes then fail until enough "
-                 "members are back",
+                 ". To force the membership change, add %s; writes then fail "
+                 "until a majority of the new members is up",
                  force_option);
     }
     return reachable >= majority;

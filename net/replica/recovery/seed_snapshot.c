@@ -11,12 +11,12 @@
 
 #include "net/clock.h"
 
-/* Clients may remember the old cluster's log indexes, so the new cluster must
- * start above all of them. The current time in microseconds is high enough,
- * because no log grows by an entry per microsecond.
+/* We need an index higher than any that was used before the recovery, even in
+ * entries that are now lost. The number of microseconds since 1970 is high
+ * enough, because no log grows by one entry per microsecond.
  *
- * The index is also small enough for JSON clients: a double holds it exactly
- * until the year 2255. */
+ * JSON clients can handle that number: a double holds it exactly until the year
+ * 2255. */
 int seed_snapshot_choose_index(raft_index last, raft_index *index,
                                struct storage_error *error)
 {
@@ -26,10 +26,10 @@ int seed_snapshot_choose_index(raft_index last, raft_index *index,
     }
     *error = (struct storage_error){.problem = STORAGE_EIO};
     (void)snprintf(error->text, sizeof(error->text),
-                   "this machine's clock seems to be behind. A recovered "
-                   "cluster computes its first log index from the current "
-                   "time, and that index must be higher than the old last "
-                   "index, %llu: correct the clock, then try again",
+                   "this machine's clock seems to be behind: to avoid reusing "
+                   "the index of a lost entry, recovery numbers new log "
+                   "entries from the current time in microseconds, which must "
+                   "be above %llu. Correct the clock, then try again",
                    (unsigned long long)last);
     return -1;
 }

@@ -65,11 +65,11 @@ TEST(a_run_that_cannot_be_shrunk_is_written_whole)
                   "# Liveness: without faults there is no leader\n"
                   "# To repeat the original run: raftsim --random --seeds 4 "
                   "--events 300\n"
-                  "# This is the complete run. The failure was found by the "
-                  "checks at the end of a\n"
-                  "# random run, which a replay omits. A replay therefore "
-                  "reports no failure, and\n"
-                  "# raftsim cannot reduce the run to a shorter scenario.\n"
+                  "# This run failed a check that only raftsim --random makes, "
+                  "at the end of a run.\n"
+                  "# Replaying this file therefore reports no failure.\n"
+                  "# The scenario was not shortened, because that needs a "
+                  "replay that fails.\n"
                   "servers 5\n"
                   "options paper ");
 
