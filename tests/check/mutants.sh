@@ -141,7 +141,7 @@ search_at_random() { # mutant
         >"$directory/random.output" 2>&1 || status=$?
     case $status in
     0) echo – ;;
-    1) sed -n 's/^\(seed [0-9]*\): .*/\1/p; /^never happened: /p' \
+    1) sed -n 's/^\(seed [0-9]*\): .*/\1/p; s/^never happened: .*/coverage check/p' \
         "$directory/random.output" | head -n 1 ;;
     *) give_up "$1" "the random search ends with $status" ;;
     esac
@@ -182,7 +182,7 @@ search_one() { # mutant random|explore...
     esac
     for how in "$@"; do
         case $how:$(field "$mutant" file) in
-        *:raft/storage/* | explore:kv/*) echo "$name $how not its code" ;;
+        *:raft/storage/* | explore:kv/*) echo "$name $how code not simulated" ;;
         random:*) echo "$name $how $(search_at_random "$mutant")" ;;
         explore:*) echo "$name $how $(search_exhaustively "$mutant")" ;;
         esac >>"$found"
