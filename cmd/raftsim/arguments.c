@@ -278,9 +278,9 @@ enum options_result arguments_parse(int argc, char **argv,
     }
     if (cluster_plugin != NULL && arguments->file_count == 0) {
         arguments->random = true;
-        /* If the user chose no seeds, test seeds 1 to 300. Prefer a single
-         * process, which tests them in order and so always reports the lowest
-         * failing seed. */
+        /* By default, test seeds 1 to 300 in one process instead of in
+         * parallel. The seeds then run in order, so the failure reported is
+         * always the same one. */
         if (!given.seeds) {
             arguments->seeds = "1..300";
             arguments->jobs = given.jobs ? arguments->jobs : 1;

@@ -247,9 +247,9 @@ void checker_step(struct checker *checker, size_t server_index,
     if (current.commit_index > previous.commit_index) {
         checker_see_commit(checker, server_index, core, previous.commit_index);
     }
-    /* In one step, a leader can commit entries and then append a new
-     * configuration. The commit had to be checked against the old
-     * configuration, so record the new one only now. */
+    /* Keep this update after checker_see_commit(), which needs the old
+     * configuration. A leader can commit entries with a majority of the old
+     * members, and switch to a new configuration in the same step. */
     if (out->config_changed) {
         server->config = *raft_config_of(core);
     }

@@ -33,9 +33,9 @@ void cluster_restore(struct cluster_server *server);
  * received from the leader. `self` is the struct cluster_server. */
 void cluster_on_install(void *self, const struct raft_snapshot *snapshot);
 
-/* Publishes one snapshot: makes it durable on the server's disk, and tells the
- * Raft code. A snapshot that the server took itself is published before one
- * that it received from the leader. */
+/* Makes a pending snapshot durable on the server's disk, and tells the Raft
+ * code. If both the server's own snapshot and one from the leader are pending,
+ * handles only the server's own. */
 enum raft_error cluster_publish_one(struct cluster_server *server);
 
 /* Stops a running server as in a crash. `torn` selects the pending writes that

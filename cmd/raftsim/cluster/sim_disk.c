@@ -93,9 +93,9 @@ static int add_write(struct sim_disk *disk, const struct sim_write *write)
     return 0;
 }
 
-/* Returns true if the test has asked for this write to fail. The disk fails
- * only once, so a buggy server that ignores the error keeps running, and the
- * test can observe the damage. */
+/* Returns true if the test has asked for this write to fail. Later writes
+ * succeed again, because a disk that kept failing could hide a bug in which the
+ * server ignores the first error. */
 static bool consume_failure(struct sim_disk *disk)
 {
     const bool fails = disk->fails;

@@ -152,10 +152,6 @@ bool sim_disk_has(const struct sim_disk *disk, raft_index index,
 
 /* ---- Snapshots ----------------------------------------------------------- */
 
-/* A new snapshot is not durable until sim_disk_publish() is called, and a crash
- * before then loses it. On a real server, the equivalent step is renaming a
- * temporary file. */
-
 /* Frees the snapshot's bytes and zeroes the struct. */
 void sim_snapshot_free(struct sim_snapshot *snapshot);
 
@@ -171,7 +167,9 @@ void sim_disk_take_snapshot(struct sim_disk *disk,
 
 /* Makes `snapshot` durable, unless the disk already has a durable snapshot that
  * is at least as new. In both cases, this function empties *snapshot. Pass
- * either &disk->taken or &disk->received. */
+ * either &disk->taken or &disk->received.
+ *
+ * On a real server, the equivalent step is renaming a temporary file. */
 void sim_disk_publish(struct sim_disk *disk, struct sim_snapshot *snapshot);
 
 /* Returns true if all chunks of the leader's snapshot have arrived. */

@@ -153,9 +153,9 @@ static void put_log_delta(struct json *json, const struct server_state *before,
     }
     size_t end = compacted;
 
-    /* `before` and `now` are two recorded copies of one server's state. If the
-     * log has only grown, they share one array, so the old entries need no
-     * comparison. */
+    /* Find the first log entry that has changed. As a shortcut, if both
+     * versions of the log point to the same array, the entries that they both
+     * have must be equal. */
     if (end < shared && before->entries == now->entries) {
         end = shared;
     }

@@ -17,7 +17,7 @@ enum {
     EXTRA_COLUMNS = 4,
     /* A long diagram wraps into rows. The constants below are penalties for
      * wrapping at an awkward place, and the layout with the lowest total
-     * penalty is chosen. */
+     * penalty is chosen. For scale, leaving n columns empty costs n * n. */
 
     /* When choosing where to wrap the diagram, prefer a section heading.
      * Wrapping anywhere else is as bad as leaving 14 columns empty. */
@@ -25,11 +25,10 @@ enum {
     /* The extra cost of splitting one scenario event across two rows of the
      * diagram. */
     IN_EVENT = 12 * 12,
-    /* Wrapping the diagram in the middle of a message's arrow is as bad as
-     * leaving 5 columns empty. */
+    /* The penalty for each message arrow that a row break cuts in two. */
     ARROW = 5 * 5,
-    /* Heartbeats and their replies matter little. Wrapping the diagram in the
-     * middle of their arrows is only as bad as leaving 2 columns empty. */
+    /* The penalty for cutting a heartbeat's arrow in two. It is low, because
+     * heartbeats matter little to the reader. */
     HEARTBEAT_ARROW = 2 * 2,
     /* The cost of splitting a heading, a label or a drawing of the logs across
      * two diagram rows. It is huge, to rule out such layouts. */
@@ -82,9 +81,9 @@ static long *find_costs(const struct svg *svg, int count)
     return costs;
 }
 
-/* Chooses where to wrap the diagram into rows, avoiding wasted space and
- * awkward breaks. Returns an array with one element per column. If a row ends
- * at column n, element n says where that row should start. */
+/* Chooses where to wrap a diagram of `count` columns into rows. Read the
+ * returned array backward: breaks[count] is the column where the last row
+ * starts. In general, the row that ends at column n starts at breaks[n]. */
 static int *find_breaks(const struct svg *svg, int count)
 {
     const int servers = (int)svg->server_count;

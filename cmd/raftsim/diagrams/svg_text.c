@@ -99,9 +99,8 @@ static bool put_lines(const struct svg *svg, struct lines *lines,
 enum {
     /* A label shows at most this many client results. */
     MAX_RESULTS = 3,
-    /* The diagram shows each reply to a client above the event that caused it.
-     * For readability, the event is widened until replies of up to this many
-     * bytes fit on one line. */
+    /* A reply to a client is kept on one line if it has at most this many
+     * bytes, even if that makes the diagram wider. Longer replies may wrap. */
     SHORT_RESULT = 32,
     /* The diagram shows at most this many bytes of a scenario command, or of a
      * reply to a client. */

@@ -124,9 +124,9 @@ static void print_timeout(const struct trace *trace,
     if (event->sent_count > 0 || to->role != RAFT_FOLLOWER) {
         fprintf(trace->out, "timeout  S%zu", event->server_index + 1);
     } else {
-        /* The server's timer expired without starting an election. The
-         * `timeout` command waits for an election, so it would fail here. Use
-         * `tick`, which just advances the clock. */
+        /* The timer expired, but no election started. Write `tick` to the
+         * scenario file, because the scenario command `timeout` fails unless an
+         * election starts. */
         fprintf(trace->out, "tick     S%zu %u at-once", event->server_index + 1,
                 explore_settings(trace->search->model, 1).election_ticks_max);
     }
@@ -302,8 +302,9 @@ void counterexample_print(struct explore_search *search, FILE *out)
     print_setup(search->model, out);
     print_steps(&trace, search->violation_state);
     if (search->depth == 0) {
-        /* The violation occurs as soon as the servers start. An empty scenario
-         * would never start them, so print one command, `run`. */
+        /* The initial state already violates safety, so there are no events to
+         * print. The scenario file still needs one command to start the
+         * servers. */
         fputs("run\n", out);
     } else {
         print_at_server(&trace, &search->violation_event);

@@ -113,8 +113,9 @@ static void on_read_answered(void *self, const struct raft_read_answer *answer)
 {
     struct executor *executor = self;
 
-    /* The model checker uses read_id to pass a log index to this check: that of
-     * the last write committed before the read began. */
+    /* The model checker numbers each read with the log index of the last write
+     * committed before the read began. So the server must have applied at least
+     * read_id entries. */
     if (answer->confirmed && executor->machine.count < answer->read_id) {
         executor_fail(executor,
                       "Sec8: linearizability (section 8 of the Raft paper) is "
@@ -395,9 +396,9 @@ bool executor_step(struct executor *executor,
     return true;
 }
 
-/* Writes the initial configuration to the server's disk, as log entry 1 with
- * term 1. Does nothing if the server is not an initial member, or if the model
- * has no membership changes. */
+/* Writes the initial configuration to an initial member's disk, as log entry 1
+ * with term 1. Models with fixed membership skip this, because their servers
+ * are given the configuration at every start. */
 static void bootstrap(struct executor *executor)
 {
     const struct raft_config config = explore_initial_config(executor->model);

@@ -77,9 +77,9 @@ static bool is_latest(const struct executor *executor,
     if (at > 0) {
         code = log->payloads[at - 1];
     } else if (explore_changes_members(executor->model)) {
-        /* The log has no configuration entry yet, so expect a configuration
-         * with no members. Configurations are numbered, and the empty one has
-         * the first number. */
+        /* A server whose log has no configuration entry should know of no
+         * members. This constant is the one-byte encoding of an empty member
+         * list. */
         code = STATE_CODEC_FIRST_CONFIG;
     }
     return config->index == at &&

@@ -56,9 +56,9 @@ void explore_print_bounds(const struct explore_model *model, FILE *out)
     fields_print_options(out, &others, ",");
 }
 
-/* If the model checker found a bug by sending snapshots in two chunks, the
- * replay must do the same. A replay's snapshots are 61 to 120 bytes long, so
- * this chunk size gives two chunks. */
+/* The model checker can send snapshots in two chunks. A scenario file that
+ * reproduces such a run needs this chunk size, because its snapshots take 61 to
+ * 120 bytes. */
 enum { PLAYER_CHUNK_BYTES = 60 };
 
 void explore_print_options(const struct explore_model *model, FILE *out)

@@ -143,9 +143,11 @@ bool safety_is_on_quorum(const struct state_tables *tables,
     const struct raft_config before = in_force(tables, &was_log);
     const struct raft_config now = in_force(tables, &is_log);
 
-    /* In one step, a leader can commit entries and switch from configuration
-     * `before` to `now`. It must commit the entry holding `before` first, so a
-     * quorum of `now` counts only for later entries. */
+    /* The leader may have switched configurations in this step, so accept a
+     * quorum of the old one (`before`) or the new one (`now`).
+     *
+     * The new one counts only for entries after the old one's log entry. Raft
+     * must commit that entry before it may switch (section 6). */
     return agree(tables, change->servers, &before, log, i) ||
            (i >= latest(&was_log) &&
             agree(tables, change->servers, &now, log, i));

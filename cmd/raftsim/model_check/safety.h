@@ -26,8 +26,8 @@ void safety_check_commit(const struct state_tables *tables,
                          char violation[EXPLORE_VIOLATION_BYTES]);
 
 /* Checks that a server's log has at most one uncommitted membership change
- * (section 6). `committed` identifies the cluster's committed entries;
- * state_tables_log() looks them up. */
+ * (section 6). tables->logs stores lists of log entries, and `committed` is the
+ * id of the list of all entries committed so far. */
 void safety_check_membership_change(const struct state_tables *tables,
                                     const struct explore_server_change *change,
                                     uint16_t committed,

@@ -124,9 +124,9 @@ static uint32_t clear(struct safety_histories *histories, uint32_t number,
             history.leaders[term] = 0;
         }
         if (term <= lowest) {
-            /* Forget the log of this term's leader. It was kept to check Leader
-             * Completeness if an older leader committed an entry late. No
-             * server is in an older term now, so that cannot happen. */
+            /* A leader's log is saved so that late commits from older terms can
+             * be checked against it (Leader Completeness). No server is in an
+             * older term any more, so forget this log. */
             history.leader_logs[term] = 0;
         }
     }
@@ -144,8 +144,9 @@ static uint32_t clear(struct safety_histories *histories, uint32_t number,
 static uint32_t cleared(struct safety_histories *histories, uint32_t number,
                         uint8_t lowest)
 {
-    /* The cache has one element for each pair of arguments to clear(). It holds
-     * the result plus 1, or 0 if that is not computed yet. */
+    /* Erasing old terms from a history is frequent, so cache the result for
+     * each history id (`number`) and cutoff term (`lowest`). An element holds
+     * the resulting history's id plus 1, or 0 if not yet computed. */
     const size_t cache_index = number * (size_t)TERM_COUNT + lowest;
 
     raft_assert(lowest < TERM_COUNT);

@@ -19,15 +19,15 @@ struct safety_history {
      * leader. */
     uint8_t leaders[EXPLORE_MAX_TERMS + 1];
     /* The term in which each log entry was committed. Leaders of later terms
-     * must have the entry. Once all servers are in later terms, that means
-     * every future leader, so 0 is stored instead. */
+     * must have the entry. Once all servers are past the term, its exact value
+     * no longer matters, and it is reset to 0 to shorten the search. */
     uint8_t commit_terms[EXPLORE_MAX_LOG];
     /* The log that each term's leader had when elected. Logs are kept in the
      * table state_tables.logs, so this holds the log's index in that table plus
      * 1, or 0 for none. */
     uint16_t leader_logs[EXPLORE_MAX_TERMS + 1];
-    /* Identifies the entries committed so far. Pass this number to
-     * state_tables_log() to get the entries. */
+    /* The list of all entries committed so far. The list itself is stored in
+     * the table state_tables.logs, and this is its position in that table. */
     uint16_t committed;
 };
 
@@ -35,17 +35,17 @@ struct safety_histories {
     struct intern bytes;
     uint64_t (*hashes)[EXPLORE_PERMUTATIONS];
     size_t hash_capacity;
-    /* A cache that speeds up forgetting the leaders and commits of old terms.
-     * See cleared() in safety_history.c. */
+    /* A cache that maps a history's id and a term to the id of a reduced
+     * history. The reduced history omits who led earlier terms, and other facts
+     * that are obsolete once all servers reach that term. */
     uint32_t *cleared;
     size_t cleared_capacity;
 };
 
 /* One step of the model checker, in which one server changed state. */
 struct explore_server_change {
-    /* The state of each server after the model checker's step. Each element is
-     * an index into state_tables.servers, the table of all server states seen
-     * so far. */
+    /* The state of every server after the change, as indexes into
+     * state_tables.servers. */
     const uint32_t *servers;
     /* Which server changed state, as a position in `servers`. */
     size_t server_index;
@@ -70,8 +70,9 @@ size_t safety_history_memory(const struct safety_histories *histories);
 /* Checks the safety properties after one server has changed state, and
  * describes any failure in `violation`.
  *
- * Also updates the history of elections and commits. Takes the old history's id
- * in `number`, and returns the new history's id. */
+ * `histories` is a table of read-only records, each listing past elections and
+ * commits. `number` selects the record from before the change. Returns the
+ * number of the record that includes the change. */
 uint32_t safety_history_after(struct safety_histories *histories,
                               struct state_tables *tables, uint32_t number,
                               const struct explore_server_change *change,

@@ -53,15 +53,17 @@ struct explore_event {
      * for example), this is its type and argument, packed by
      * EXPLORE_EVENT(). */
     uint32_t event;
-    /* If a server handles this event, the server's state afterwards, as an
-     * index into state_tables.servers. Otherwise unused. */
+    /* The acting server's state after the event, as an index into
+     * state_tables.servers. Unused if the event only drops or duplicates a
+     * message. */
     uint32_t to;
     size_t sent_count;
     /* The messages that the server sends, as indexes into
      * state_tables.messages. */
     const uint16_t *sent;
-    /* A bit mask of the server's outgoing messages that fit into the simulated
-     * network. If bit i is clear, the network was full and lost message i. */
+    /* Bit i is set if the message sent[i] entered the network, and clear if it
+     * was lost. The model checker limits the number of messages in flight, and
+     * loses the excess. */
     uint32_t kept;
 };
 

@@ -320,8 +320,8 @@ static struct raft_node *node_around(struct raft *core)
     struct raft_node *node = sim_calloc(1, sizeof(*node));
 
     node->core = core;
-    /* The node has no entries waiting to be applied. Entries are waiting
-     * whenever apply_next <= apply_last, so the two must not both be 0. */
+    /* The entries waiting to be applied are those from apply_next through
+     * apply_last. Start with the empty range, from 1 through 0. */
     node->apply_next = 1;
     return node;
 }

@@ -50,11 +50,12 @@ struct decoded_server {
     struct sim_disk disk;
 };
 
-/* Encodes a message into `bytes`, and returns the encoded length. `bytes` must
- * have room for STATE_CODEC_MAX_BYTES.
+/* Encodes a message into `bytes`, which must have room for
+ * STATE_CODEC_MAX_BYTES. Returns the encoded length.
  *
- * If `renamed` is not NULL, each server id is encoded as renamed[id]. The array
- * must have EXPLORE_SERVERS + 1 elements. */
+ * `renamed` is NULL, or an array of EXPLORE_SERVERS + 1 ids that replaces each
+ * server id with renamed[id]. The search uses it to recognize states that
+ * differ only by swapped ids. */
 size_t state_codec_encode_message(const struct raft_message *message,
                                   const raft_server_id *renamed,
                                   uint8_t *bytes);
@@ -63,9 +64,11 @@ size_t state_codec_encode_message(const struct raft_message *message,
 void state_codec_decode_message(const uint8_t *bytes, size_t byte_count,
                                 struct decoded_message *message);
 
-/* Encodes a server's whole state into `bytes`, and returns the encoded length.
- * Two servers get the same encoding if they differ only in details that cannot
- * affect behavior. The arguments are as for state_codec_encode_message(). */
+/* Encodes a server's whole state into `bytes`, which must have room for
+ * STATE_CODEC_MAX_BYTES. Returns the encoded length. Irrelevant details, such
+ * as unused timers, are left out so that equivalent states encode alike.
+ *
+ * If `renamed` is not NULL, each server id is replaced with renamed[id]. */
 size_t state_codec_encode_server(const struct decoded_server *server,
                                  const raft_server_id *renamed, uint8_t *bytes);
 /* Decodes a server's whole state from `bytes`. Returns false if the encoded

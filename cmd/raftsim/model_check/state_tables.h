@@ -13,9 +13,9 @@
 #include "cmd/raftsim/model_check/executor.h"
 #include "cmd/raftsim/model_check/intern.h"
 
-/* The model checker's three servers can be assigned their ids in six ways. To
- * save work, the search treats states that differ only in this assignment as
- * one state. */
+/* The number of permutations of three server ids (3! = 6). The search uses
+ * symmetry to save work: two cluster states count as one if they differ only by
+ * swapped ids. */
 enum { EXPLORE_PERMUTATIONS = 6 };
 
 /* All ways to rename the three servers. Permutation p renames server `id` to
@@ -25,9 +25,9 @@ extern const raft_server_id explore_permutations[EXPLORE_PERMUTATIONS]
 
 /* A summary of one server state, with the facts that the search needs. */
 struct explore_server {
-    /* One hash of the server's state for each permutation of the server ids.
-     * The search uses them to recognize states that differ only in the naming
-     * of the servers. */
+    /* hashes[p] is the hash that this state would have if the server ids were
+     * swapped by permutation p. By trying every p, the search detects cluster
+     * states that differ only by swapped ids. */
     uint64_t hashes[EXPLORE_PERMUTATIONS];
     /* The server's log in memory (`log`) and on disk (disk_log), as indexes
      * into state_tables.logs. Both logs are complete from entry 1: the model
@@ -45,9 +45,9 @@ struct explore_server {
      * count; otherwise 0. A crash can tear that write, so that only some of the
      * entries reach the disk. */
     uint8_t torn_entries;
-    /* How many writes of currentTerm and votedFor a crash could interrupt now.
-     * The first n of them survive the crash, and the search tries every n from
-     * 0 to this count. */
+    /* The number of pending disk writes of currentTerm and votedFor. The search
+     * tries crashes in which none, some or all of these writes reach the
+     * disk. */
     uint8_t torn_states;
     /* True if entries were applied since the last snapshot. */
     bool can_snapshot;

@@ -184,9 +184,9 @@ static bool crash(const struct visit *visit, size_t server_index)
     const struct explore_server server =
         visit->search->tables.servers[visit->from->servers[server_index]];
 
-    /* A crash can interrupt a disk write midway. Try that only for the oldest
-     * pending write. Newer writes get their turn in other states, where the
-     * earlier writes have completed. */
+    /* A crash during an append can leave only some of its entries on disk. It
+     * is enough to interrupt the oldest pending write. The search also tries
+     * completing that write first, and crashing during the next one. */
     for (uint32_t entries = 0; entries == 0 || entries < server.torn_entries;
          entries++) {
         for (uint32_t states = 0; states <= server.torn_states; states++) {

@@ -75,9 +75,9 @@ static struct sim_put next_command(struct chaos *chaos,
 /* Makes the client retry after an attempt to write has definitely failed. */
 static void try_again(struct chaos *chaos, struct chaos_client *client)
 {
-    /* Without a session, each attempt writes a different value, so record that
-     * this value was never stored. With a session, an earlier attempt may have
-     * stored the same value. */
+    /* This attempt failed, so tell the linearizability checker that no read may
+     * return its value. A client with a session is an exception: it resends the
+     * same value, and an earlier attempt may have succeeded. */
     if (session_of(chaos, client) == 0) {
         history_write_rejected(chaos->history, client->operation);
     }

@@ -99,9 +99,9 @@ void chaos_repair(struct chaos *chaos, size_t server_index)
     struct chaos_server *server = &chaos->servers[server_index];
 
     if (chaos->driver.cluster->servers[server_index].disk.fails) {
-        /* The test injected a disk error that has not struck yet, and would
-         * stop the server at its next write. Crash the server to cancel the
-         * error; it is restarted below. */
+        /* A repaired server must keep running, but this one's next disk write
+         * is set to fail. A crash clears that setting, so crash the server now
+         * and restart it below. */
         driver_crash(&chaos->driver, server_index, NULL);
     }
     driver_disk_immediate(&chaos->driver, server_index);

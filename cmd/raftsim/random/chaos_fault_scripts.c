@@ -193,7 +193,7 @@ static bool step_isolated_change(struct chaos *chaos)
     return true;
 }
 
-/* ---- Faults that delay a handover of leadership -------------------------- */
+/* ---- Delayed leadership transfers ---------------------------------------- */
 
 /* Starts a sequence of faults that tests for stale reads after a failed
  * leadership transfer (Raft dissertation, section 6.4):
@@ -256,8 +256,9 @@ static void start_lease(struct chaos *chaos, size_t leader)
     }
 }
 
-/* Cuts the leader's outgoing links. Half of the time, also restarts a
- * follower. */
+/* Cuts the leader's outgoing links, to force an election. May also restart a
+ * follower, to test that it still refuses to vote while the leader's lease is
+ * valid. */
 static void mute_leader(struct chaos *chaos)
 {
     struct chaos_fault_script *fault_script = &chaos->fault_script;

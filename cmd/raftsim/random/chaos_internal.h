@@ -121,8 +121,9 @@ enum fault_script_kind {
 struct chaos_fault_script {
     enum fault_script_kind kind;
     size_t leader;
-    /* The index of a second server that the test targets, such as the follower
-     * that receives a snapshot or takes over as leader. */
+    /* The index of the server that this fault script targets besides the
+     * leader. For example, it is the follower that receives a snapshot, or that
+     * takes over as leader. */
     size_t other;
     /* Some tests isolate the leader, and let the other servers move on without
      * it. The isolation ends after a new leader has applied its log up to this
@@ -132,8 +133,8 @@ struct chaos_fault_script {
     /* True once the leader has been made to take a snapshot, which it will send
      * to the lagging follower. */
     bool has_snapshot;
-    /* One test delays AppendEntries to a follower until the follower has
-     * received a snapshot. True once that delay has ended. */
+    /* True once the fault script has stopped delaying AppendEntries messages to
+     * the follower. Used only by FAULT_SCRIPT_SNAPSHOT_RACE. */
     bool is_released;
     /* The deadline of this sequence of faults, as a value of chaos->clock. An
      * unfinished sequence is abandoned then. */
@@ -170,8 +171,9 @@ struct chaos {
     struct chaos_delayed_message delayed[CHAOS_MAX_DELAYED];
     size_t delayed_count;
     struct chaos_fault_script fault_script;
-    /* In runs that cycle through several cluster sizes, the number of
-     * membership changes started so far. It determines the next size. */
+    /* Some runs resize the cluster to 1, 3, 5 and 2 members in turn. This
+     * counts the resizes started so far, and so gives the position in that
+     * cycle. */
     size_t size_changes_begun;
     struct history *history;
     struct chaos_totals totals; /* the event counts of this run */
@@ -289,8 +291,8 @@ bool chaos_step_fault_script(struct chaos *chaos);
 bool chaos_is_held(const struct chaos *chaos,
                    const struct raft_message *message);
 
-/* Returns the number of messages in flight that the simulation is holding back
- * to provoke a race. */
+/* Returns the number of messages in flight that the test is deliberately
+ * delaying, meaning those for which chaos_is_held() is true. */
 size_t chaos_count_held(const struct chaos *chaos);
 
 /* Advances time by one tick for all servers, and ends the crashes, pauses and

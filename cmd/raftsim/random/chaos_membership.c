@@ -6,9 +6,9 @@
 
 /* ---- Starting membership changes and snapshots --------------------------- */
 
-/* Chooses the members for the next membership change. Their number cycles
- * through 1, 3, 5 and 2, and the servers are picked at random. The current
- * leader is left out if possible, so that it has to remove itself. */
+/* Chooses random members for the next membership change. Successive changes
+ * resize the cluster to 1, 3, 5 and 2 members. The current leader is left out
+ * if possible, to test a leader that manages its own removal. */
 static driver_server_set draw_next_size(struct chaos *chaos, size_t leader)
 {
     static const size_t sizes[] = {1, 3, 5, 2};
@@ -143,9 +143,9 @@ static bool has_majority(const struct raft_config *config,
     return voters == 0 || present > voters / 2;
 }
 
-/* Returns true if `config` has a non-voting member (a learner), and some member
- * is outside the set `servers`. The set may then lose its majority, because a
- * promoted learner can raise the number of votes needed. */
+/* Returns true if the group `servers` might stop being a majority when a
+ * non-voting member (a learner) becomes a voter. For example, two servers are a
+ * majority of three voters, but not of four. */
 static bool has_learners_to_come(const struct raft_config *config,
                                  driver_server_set servers)
 {
@@ -158,6 +158,8 @@ static bool has_learners_to_come(const struct raft_config *config,
         has_learner = has_learner || !(member->in_old || member->in_new);
         has_all = has_all && (servers >> (member->id - 1) & 1u) != 0;
     }
+    /* Be cautious: trust the group only if it contains every member, or if
+     * there are no learners. */
     return has_learner && !has_all;
 }
 
@@ -196,13 +198,15 @@ bool chaos_is_member_of(const struct chaos *chaos, size_t leader,
                server_index + 1) >= 0;
 }
 
-/* Returns true if a removed server could keep deposing leaders by requesting
- * votes (section 6). PreVote prevents that, and so do the options `stickiness`
- * and check_quorum together. */
+/* Returns true if, with this run's options, a removed server could keep
+ * deposing leaders by requesting votes (section 6). */
 bool chaos_may_be_disrupted(const struct chaos *chaos)
 {
     const struct raft_options *options = &chaos->settings.options;
 
+    /* There are two defenses. One is PreVote. The other is to ignore vote
+     * requests while a leader is active, which takes both `stickiness` and
+     * check_quorum. */
     return chaos->profile.change > 0 && !options->pre_vote &&
            !(options->stickiness && options->check_quorum);
 }

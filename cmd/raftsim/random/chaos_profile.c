@@ -45,10 +45,10 @@ static struct raft_options draw_options(struct sim_random *random)
         options.lease = options.stickiness && coin(random);
         draw_limits(random, &options);
         if (!options.no_op) {
-            /* In this run, new leaders append no no-op entry, so they need a
-             * client write to commit older entries. Remove the limit on
-             * uncommitted bytes, or those older entries could block that write
-             * forever. */
+            /* Without a no-op entry, a new leader needs a client write to
+             * commit older entries. If those entries already fill the limit on
+             * uncommitted bytes, it would reject every write forever. So remove
+             * the limit. */
             options.max_uncommitted_bytes = 0;
         }
         return options;
@@ -121,9 +121,9 @@ static void draw_leases(struct chaos *chaos)
 {
     struct cluster_settings *s = &chaos->settings;
 
-    /* The random choices for lease tests have their own generator. Using the
-     * main one would change what every seed does, and docs/mutants.md relies on
-     * specific seeds. */
+    /* docs/mutants.md lists which random seed exposes which bug. Lease tests
+     * use a separate random generator, because extra draws from the main one
+     * would make that list wrong. */
     chaos->lease_random.state = ~chaos->plan->seed;
     s->options.max_promise_ticks = 0;
     chaos->profile.leases =

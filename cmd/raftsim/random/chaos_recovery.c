@@ -377,21 +377,20 @@ static void repair_all(struct chaos *chaos)
  * than the election timeout, and crashes the leader. Another server must then
  * get elected.
  *
- * The check requires PreVote. Without PreVote, candidates would keep timing out
- * and starting new terms before any vote reached a disk. */
+ * This library guarantees that only if PreVote is on. See "Elections tolerate
+ * slow disks" in docs/differences.md. */
 static void try_slow_disks(struct chaos *chaos, driver_server_set all)
 {
     const uint32_t timeout = chaos->settings.election_ticks_max;
     const int leader = chaos_leader(chaos, all);
     const driver_server_set others = leader < 0 ? 0 : all & ~(1u << leader);
 
-    /* Skip runs that test leader leases. They deliberately give some servers
-     * very short election timeouts, which would keep expiring while a slow disk
-     * writes. */
+    /* A new leader can be expected only if PreVote is on and the surviving
+     * servers form a quorum. Also skip runs that test leader leases, because
+     * their very short election timeouts would keep expiring during a slow
+     * write. */
     if (!chaos->settings.options.pre_vote || chaos->profile.leases ||
         !chaos_is_quorum(chaos, others)) {
-        /* Do not crash the leader in this run, because even correct Raft might
-         * be unable to elect a new one. */
         return;
     }
     driver_mark(&chaos->driver, "the leader crashes while disks are slow");

@@ -53,9 +53,8 @@ int jobs_start(struct jobs *jobs, const struct random_search *search);
  * and *report if a result arrived. Returns 0 on a timeout or signal, and -1 if
  * all workers have exited.
  *
- * A worker's crash is reported like any finished failure, as
- * JOB_FAILURE_WRITTEN. No file was written in that case, so report->file.path
- * is empty. */
+ * If a worker crashes, the report has the outcome JOB_FAILURE_WRITTEN and an
+ * empty report->file.path. */
 int jobs_wait(struct jobs *jobs, int timeout_ms, struct job **job,
               struct job_report *report);
 

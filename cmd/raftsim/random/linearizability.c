@@ -211,8 +211,9 @@ static struct zone zone_of(const struct history_operation *write,
  * time 8 returns 1. Then x was 1 from time 3 to 8. */
 static bool is_forward(const struct zone *zone)
 {
-    /* If the write and all its reads overlap in time, they can take effect at
-     * the same instant. The key then need not keep the value any longer. */
+    /* Consider the write of one value and the reads that returned it. If one of
+     * these operations ended before another began, the key must have held that
+     * value for the whole time in between. */
     return zone->first_end < zone->last_begin;
 }
 
@@ -242,20 +243,21 @@ static const struct zone *find_conflict(struct zone *zones, size_t count,
     qsort(zones, count, sizeof(*zones), by_left);
     for (size_t i = 0; i < count; i++) {
         const struct zone *zone = &zones[i];
+        /* The time by which this zone's value must have been written. */
         const uint64_t reached =
             is_forward(zone) ? left_of(zone) : right_of(zone);
 
-        /* The key had to keep one value throughout the time interval `last`. If
-         * it needed another value before that interval ended, it would have
-         * held two values at once. */
+        /* Suppose that `last` says "x was 1 from time 3 to 8". If `zone` shows
+         * that x was 2 at some moment in between, the history is not
+         * linearizable. */
         if (last != NULL && reached < right_of(last)) {
             *other = last;
             return zone;
         }
         if (is_forward(zone)) {
-            /* The key had to keep one value throughout this time interval. The
-             * intervals are sorted by start time, so the remaining ones need
-             * only be compared with this one. */
+            /* `zone` says something like "x was 1 from time 3 to 8". Check the
+             * remaining zones against this claim alone. They start at time 3 or
+             * later, and all earlier claims of this form ended by then. */
             last = zone;
         }
     }
@@ -283,9 +285,9 @@ static size_t same_value_count(const struct history_operation *operations,
     return same;
 }
 
-/* Works out when a key must have held one value, and appends that time interval
- * to check->zones. `operations` holds the value's write, if any, followed by
- * the reads that returned the value.
+/* Takes the operations on one value: its write, if any, followed by the reads
+ * that returned it. Works out when the key held that value, and appends this
+ * time interval (a "zone") to check->zones.
  *
  * Returns false if a read is impossible, for example because nobody wrote the
  * value. */
@@ -315,9 +317,9 @@ static bool add_zone(struct check *check,
         }
     }
     if (write->outcome != HISTORY_REFUSED) {
-        /* Record when the key must have held the written value. A write with no
-         * reply needs no special case. If nobody read its value, it can count
-         * as happening after all other operations. */
+        /* A write that got no reply has an infinite end time. If a read
+         * returned its value, the write must precede that read. Otherwise it
+         * can be ordered last, where it affects nothing. */
         check->zones[check->zone_count++] = zone_of(write, reads, read_count);
     }
     return true;

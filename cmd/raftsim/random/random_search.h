@@ -22,9 +22,9 @@ struct random_search {
     const char *directory;
 };
 
-/* Thresholds for the coverage check, which fails a randomized test if some kind
- * of fault or some branch of a Raft rule never occurred. The check is skipped
- * for smaller tests, and for tests that leave out Raft features. */
+/* A large randomized test with all Raft features enabled also checks its own
+ * coverage. It fails if some kind of fault, or some branch of a Raft rule,
+ * never occurred. These constants define "large". */
 enum {
     /* A test needs at least this many runs before it is expected to exercise
      * every fault and Raft rule. */

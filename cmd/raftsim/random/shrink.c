@@ -17,9 +17,9 @@
  * stores it in `property`. An example is "Fig3:ES" for Election Safety. */
 static void name_property(const char *failure, char *property)
 {
-    /* Most messages look like "NAME: details". Failed assertions look like
-     * "core: REASON (raft/FILE:LINE)". Their name includes the reason, so that
-     * different assertions count as different failures. */
+    /* For a message like "NAME: details", keep NAME. For a failed assertion,
+     * "core: REASON (raft/FILE:LINE)", keep "core: REASON", so that different
+     * assertions count as different failures. */
     const bool is_core = strncmp(failure, "core: ", 6) == 0;
     const char *end = strstr(failure, is_core ? " (raft/" : ": ");
     const size_t length =
@@ -139,9 +139,9 @@ static void remove_kinds(struct shrink *shrink, size_t words)
             first = shrink->omitted[k] ? k : first;
             count += shrink->omitted[k] ? 1 : 0;
         }
-        /* Try deleting all events of the same kind as event i. Skip this if an
-         * earlier event has that kind, because it was tried then. Also skip
-         * rare kinds, whose events a later pass deletes one by one. */
+        /* Try deleting all events that resemble event i, such as all reads. Do
+         * so only once per group, at its first event. Groups of four or fewer
+         * are left to a later pass, which deletes single events. */
         if (first == i && count > 4) {
             (void)try_without_omitted(shrink);
         }
@@ -255,9 +255,10 @@ void shrink_write(const struct shrink *shrink, FILE *out)
     struct scenario_error error;
 
     for (size_t i = 0; i < shrink->best_count; i++) {
-        /* When raftsim tests a user's own state machine, the output should show
-         * the user which writes led to the failure. Those writes are generated
-         * as each event runs, so run the event to print them. */
+        /* When raftsim tests a user's state machine, the output should also
+         * show what each client write contained. The user's code generates that
+         * data during the simulation, so run each scenario line before printing
+         * it. */
         if (cluster_plugin != NULL) {
             cluster_plugin->scenario_out = out;
             (void)player_step(player, &error);

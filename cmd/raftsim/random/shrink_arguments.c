@@ -82,9 +82,9 @@ static bool *find_elections(const struct shrink *shrink)
     return started_election;
 }
 
-/* Prepares a failing scenario for shrinking. Each `tick` command that starts an
- * election becomes a `timeout` command. That starts the election regardless of
- * the clock, so earlier `tick` commands can be deleted. */
+/* Prepares a failing scenario for shrinking, by replacing each `tick` command
+ * that starts an election with `timeout`. A `timeout` starts an election at any
+ * time, so the ticks that ran down the election timer can then be deleted. */
 void shrink_prepare(struct shrink *shrink)
 {
     const size_t count = shrink->best_count;

@@ -208,8 +208,9 @@ static bool is_held(const struct cluster_state *now,
            (now->links[i].from != m->from || now->links[i].to != m->to)) {
         i++;
     }
-    /* The message is being held back if its link is blocked. The list also has
-     * links that are cut, but those never have messages in flight. */
+    /* now->links lists only the faulty links, which either delay or lose their
+     * messages. This message has not been lost, so if its link is listed, it is
+     * being delayed. */
     return i < now->link_count;
 }
 

@@ -37,8 +37,9 @@ struct cluster_state_link {
 struct cluster_state {
     size_t event_count; /* the number of scenario events played so far */
     uint64_t time;      /* simulated time, in ticks */
-    /* The latest client write's most recent event (its proposal or its result)
-     * is recording->sim_events[client - 1]. 0 if there has been no write. */
+    /* Where to find the status of the latest client write. This is the position
+     * of its proposal or result in recording->sim_events, counted from 1. It is
+     * 0 before the first write. */
     size_t client;
     size_t server_count;
     struct server_state *servers;

@@ -12,8 +12,7 @@
 
 struct event_summary_rule {
     enum raft_rule rule;
-    /* Raft's rules have the form "if X, do Y". This field is true if X held, so
-     * that the server did Y. */
+    /* True if the condition of `rule` held when it was evaluated. */
     bool taken;
     /* A sentence that explains the server's decision with concrete values, or
      * NULL. For example: "rejected: S4 has no entry 2." */

@@ -78,9 +78,9 @@ static void add_texts(struct recording *recording, struct question *question,
         {"read", "1", "pending", "refused"},
         {"key", "none", "1", "2"},
         {"log", "none", "1", "1,1"},
-        /* The default choices, for a question whose answer is a server, such as
-         * "Whom did S2 vote for?". The lookup below matches by prefix, so ""
-         * matches any question. */
+        /* This last row matches every other question, because the empty string
+         * is a prefix of any name. It offers servers as answers, as for "Whom
+         * did S2 vote for?". */
         {"", "none", "S1", "S2"}};
     size_t row = 0;
 
@@ -146,9 +146,9 @@ static void complete_question(struct recording *recording,
         strcpy(right, "none");
     }
     if (question->answer_count > 2) {
-        /* A quiz question has at most four choices, and some were already added
-         * when it was asked. Keep two, to leave room for the correct answer and
-         * one more wrong one. */
+        /* The question already has some choices, guessed before the answer was
+         * known. Keep only the first two. The limit is four, and we need room
+         * for the correct answer and one more wrong one. */
         question->answer_count = 2;
     }
     const char *const field = strchr(what, '.') + 1;

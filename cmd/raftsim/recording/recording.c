@@ -172,9 +172,8 @@ static bool is_spontaneous(const struct sim_event *step)
         const enum raft_rule rule = step->rules[i].rule;
 
         if (rule == ALL_2) {
-            /* Rule ALL_2 compares an incoming message's term with the server's
-             * own. So the server was reacting to a message, and not acting
-             * spontaneously. */
+            /* The server evaluated rule ALL_2 ("does this message have a higher
+             * term?"), so its input was a message. */
             return false;
         }
         if (step->rules[i].taken &&
@@ -464,8 +463,9 @@ void recording_advance(struct recording *recording, uint64_t ticks)
              * any commentary or headings after it. */
             line--;
         }
-        /* The caller may have rewritten this `run` command with a higher tick
-         * count. Make the recording refer to the new version of the command. */
+        /* Refresh our pointer to the scenario's last `run` command. The
+         * scenario may have been edited to run longer, for example from `run
+         * 20` to `run 30`, which replaces that command. */
         last->event = line;
         recording->result =
             player_extend_run(recording->player, ticks, &recording->error);

@@ -99,8 +99,9 @@ struct recording {
     size_t sim_event_capacity;
     size_t message_capacity;
     size_t leader_change_capacity;
-    /* The latest client write's most recent event (its proposal or its result)
-     * is sim_events[client - 1]. 0 if there has been no write. */
+    /* Where to find the status of the latest client write. This is the position
+     * of its proposal or result in sim_events, counted from 1. It is 0 before
+     * the first write. */
     size_t client;
     /* The most recent scenario line that sent client writes. */
     struct scenario_event put;

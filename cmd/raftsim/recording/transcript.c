@@ -122,9 +122,11 @@ static size_t print_wrapped(FILE *out, size_t column, const char *text)
     return column;
 }
 
-/* Returns the servers that evaluated the Raft rule event_summary->rules[i] with
- * the same outcome. Returns the empty set if that rule and outcome appear
- * earlier in the array, so that they are printed only once. */
+/* rules[i] in the summary names a Raft rule, and says whether its condition
+ * held. Returns all servers that got this result for this rule.
+ *
+ * If an earlier element has the same rule and result, returns the empty set, to
+ * avoid printing them twice. */
 static server_set servers_of(const struct event_summary *event_summary,
                              size_t i)
 {
@@ -214,7 +216,8 @@ struct transcript {
     const char *state[CLUSTER_MAX_SERVERS];
     /* The number of messages sent before the current scenario event. */
     uint64_t sent_count;
-    /* For each rule, true if its description need not be printed again. */
+    /* For each Raft rule, true once its description has been printed. If
+     * descriptions are turned off, all elements start as true. */
     bool explained[RAFT_RULE_COUNT];
 };
 

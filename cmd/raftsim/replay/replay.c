@@ -62,17 +62,19 @@ static size_t choose_next_server(const struct replay *replay,
     for (size_t s = 0; s < replay->server_count; s++) {
         uint64_t us = next[s].time_us + next[s].clock_lag_us;
 
-        /* If this event receives a message, the sender must have sent it first.
-         * Until the replay has reached that send, sort the event last by making
-         * its timestamp huge. */
+        /* A message must be sent before it is received. If this server's next
+         * event receives a message whose sending is not yet replayed, let the
+         * other servers go first. The flag does that by making the timestamp
+         * huge. */
         for (size_t from = 0; from < replay->server_count; from++) {
             us |= replay->servers[from].id == next[s].from &&
                           next[from].time_us <= next[s].sent_us
                       ? WAITS_FOR_SENDER
                       : 0;
         }
-        /* An event that waits for its sender can still be picked, if all the
-         * others wait too. The replay therefore never gets stuck. */
+        /* Pick the server whose next event has the lowest timestamp. Even a
+         * timestamp with the WAITS_FOR_SENDER flag is below NEVER, so some
+         * server is picked as long as any event is left. */
         if (next[s].time_us != NEVER && us < *time_us) {
             first = s;
             *time_us = us;
@@ -107,9 +109,9 @@ static void merge_traces(struct replay *replay)
          * than the previous event's. Never let the replay's time go
          * backward. */
         now_us = time_us > now_us ? time_us : now_us;
-        /* If this server's clock is slow, its timestamp is earlier than now_us,
-         * the latest time replayed so far. Save the difference, to correct the
-         * server's later timestamps. */
+        /* Estimate how slow this server's clock is: the replay's current time,
+         * minus the time that the server recorded for this event. This lag is
+         * added to the server's next timestamp. */
         next[s].clock_lag_us = now_us - next[s].time_us;
         (void)traced_server_next(t);
         replay->order = sim_grow(replay->order, ++replay->position, &capacity,
@@ -121,9 +123,9 @@ static void merge_traces(struct replay *replay)
                             before.current_term != after.current_term};
         replay->passed[s]++;
         peek_next_event(&next[s], t);
-        /* A server's last event is always its shutdown, which we assume when
-         * its trace runs out. Leave the trailing shutdowns out of the count, so
-         * that the replay does not end with every server down. */
+        /* The replay should not end with every server down, but each server's
+         * final event is a shutdown. So move the end of the replay to this
+         * event only if its server has more events to come. */
         if (next[s].time_us != NEVER) {
             replay->event_count = replay->position;
         }

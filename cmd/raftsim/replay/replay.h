@@ -19,17 +19,17 @@ enum { REPLAY_MAX_SERVERS = 9, REPLAY_MAX_IDS = 32, REPLAY_ERROR_BYTES = 512 };
  * Checkpoints make it possible to rewind. */
 struct trace_position {
     size_t event; /* number of events replayed so far */
-    /* The time of the last event by the server's clock, in microseconds since
-     * 1970. */
+    /* What the server's clock showed at the last replayed event, in
+     * microseconds since 1970. */
     uint64_t time_us;
     /* A trace is split into several files. This is the index of the file that
      * holds the next record. */
     size_t part;
     size_t offset; /* The byte offset of the next record in its trace file. */
     size_t block_count;
-    /* The server's Raft state at this position, if it was saved, as a list of
-     * block ids. The blocks' bytes are kept in the table traced_server.images,
-     * which stores identical blocks only once. */
+    /* For a checkpoint, the server's saved Raft state. The state's bytes are
+     * split into blocks, so that checkpoints can share equal blocks to save
+     * memory. This array lists the blocks' ids in traced_server.images. */
     uint32_t *blocks;
 };
 

@@ -18,9 +18,9 @@ enum { PARSE_MAX_TERMS = 64 };
 struct term_list {
     size_t count;
     raft_term terms[PARSE_MAX_TERMS];
-    /* The text after each term's colon, or NULL if there is none. For the list
-     * "1,4:x=7,5", words[1] points at "x=7,5" in the original string. Read only
-     * up to the next comma. */
+    /* The contents of each log entry, or NULL if only its term was given. In
+     * the log "1,4:x=7,5", the second entry has term 4 and contents "x=7". Each
+     * pointer points into the parsed string, so stop at the next comma. */
     const char *words[PARSE_MAX_TERMS];
 };
 

@@ -147,8 +147,8 @@ static void exchange_heartbeats(struct player *player,
 
 /* Drops messages so that an election ends as the scenario demands. With
  * `votes_only`, drops the candidate's vote requests, so that it loses.
- * Otherwise drops its messages to and from the servers that the scenario did
- * not choose to vote for it. */
+ * Otherwise drops all messages between the candidate and the servers outside
+ * election->voters. */
 static void drop_messages(struct player *player,
                           const struct election *election, bool votes_only)
 {
