@@ -34,8 +34,9 @@ enum kv_operation_type {
     /* Outside a transaction, only KV_PUT and KV_DELETE can be batched. Any
      * other operation must be the only one in its log entry. */
 
-    /* Stores a value, unless the key already has the same value, value type and
-     * flags. KV_PUT, in contrast, always counts as a change to the key. */
+    /* Like KV_PUT, but does nothing if the key already has the same value,
+     * value type and flags. Clients that watch the key are then not woken
+     * needlessly. */
     KV_SET = 3,
     /* Compare-and-set: performs KV_SET only if the key was last changed at the
      * log index that the operation specifies. An index of 0 means that the key
@@ -86,14 +87,14 @@ struct kv_operation {
     size_t key_bytes;
     const uint8_t *value; /* the value to store; may be empty */
     size_t value_bytes;
-    /* Set the next three fields to 0 unless the operation's type uses them.
-     * KV_PUT and KV_DELETE use none of them. */
-    uint64_t flags; /* an opaque number that the client stores with the value */
+    /* An opaque number that KV_SET, KV_CAS, KV_LOCK and KV_UNLOCK store with
+     * the value. Set it to 0 for other types. */
+    uint64_t flags;
     /* The expected log index of the key's last change. Used by KV_CAS,
-     * KV_DELETE_CAS and KV_CHECK_INDEX. */
+     * KV_DELETE_CAS and KV_CHECK_INDEX. Must be 0 for other types. */
     raft_index index;
     /* The session id, for KV_LOCK, KV_UNLOCK, KV_SESSION_CREATE, KV_SESSION_END
-     * and KV_CHECK_SESSION. */
+     * and KV_CHECK_SESSION. Must be 0 for other types. */
     uint64_t session;
 };
 

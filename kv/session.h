@@ -29,18 +29,18 @@ struct kv_session {
     /* A free-form description of the session, for clients to read. */
     const uint8_t *about;
     size_t about_bytes;
-    /* NULL for a client's session. Otherwise this struct stands for a temporary
-     * ban on locking certain keys, and this field lists them. KV_DELAY_TEXT
-     * below explains these bans. */
+    /* NULL for a real client's session. The leader also creates dummy sessions
+     * as timers, to keep certain keys from being locked for a while. In a dummy
+     * session, this points to those keys, each followed by a NUL. */
     const char *delayed;
 };
 
-/* When a client's session ends, nobody may lock its keys for a while. The
- * leader stores this ban as an extra session, so that the ban expires like any
- * session. See "The lock-delay after a session ends" in docs/storage.md.
+/* Marks a dummy session that the leader uses as a timer. The dummy's
+ * description starts with this text (see "The lock-delay after a session ends"
+ * in docs/storage.md).
  *
- * The extra session's description starts with this marker. Do not add the
- * missing brace: existing data files contain these exact bytes. */
+ * The text looks like JSON without its closing brace. Do not fix that: existing
+ * data files contain these exact bytes. */
 #define KV_DELAY_TEXT "{\"Name\":\"lock-delay\""
 
 /* Encodes a session's fixed-size settings, such as its time to live. To build
@@ -87,9 +87,9 @@ struct kv_internal_range {
     struct kv_range range;
 };
 
-/* Fills in *range so that it selects one kind of data about session `id`. For
- * example, with KV_INTERNAL_LOCK it selects the session's locks. An id of 0
- * selects the data of all sessions. */
+/* The map stores a session's data, such as its locks, under special keys. Sets
+ * *range to the keys of the given `kind` for session `id`, or for all sessions
+ * if `id` is 0. */
 void kv_internal_range(enum kv_internal_kind kind, uint64_t id,
                        struct kv_internal_range *range);
 

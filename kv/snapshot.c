@@ -76,9 +76,11 @@ static bool put_pair(void *context, const struct kv_pair *pair)
 {
     struct writer *w = context;
     const raft_index moved_to = w->snapshot->moved_to;
-    /* A snapshot that starts a new cluster gives all client keys the same log
-     * index, `moved_to`. Internal keys keep their own index. They store the
-     * responses to clients' writes, and a retry must get the same response. */
+    /* When a cluster is restored from a backup, mark every client key as just
+     * changed (kv_snapshot_rebase() says why).
+     *
+     * Leave the server's internal keys alone. Some record the log index of a
+     * client's last write, and a retry must be told that same index. */
     const bool is_moved =
         moved_to != 0 && !kv_is_internal_key(pair->bytes, pair->key_bytes);
     uint8_t header[SNAPSHOT_PAIR_BYTES + SNAPSHOT_PAIR_V2_EXTRA_BYTES];

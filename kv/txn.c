@@ -33,12 +33,13 @@ void kv_txn_free(struct kv_txn *txn)
     }
 }
 
-/* A client's lock on a key is stored in a separate record, which remains when a
- * transaction deletes a key prefix. Removing millions of such records at once
- * would delay heartbeats, so each call handles one key.
+/* Releases the lock, if any, on one key that a transaction has deleted. There
+ * may be millions of keys, and handling them all at once would delay
+ * heartbeats.
  *
- * Nobody sees the leftover records. Transactions never read them, and other
- * readers see the old map until the last call. */
+ * Nobody can see the half-finished work. A transaction never reads the list of
+ * locks, and kv_apply_step() hides the whole log entry from readers until the
+ * end. */
 bool kv_txn_release_next_lock(struct kv *kv)
 {
     struct kv_deleted_tree *const tree =
@@ -50,8 +51,8 @@ bool kv_txn_release_next_lock(struct kv *kv)
         const struct kv_pair *const current =
             kv_tree_find(kv->root, key.key, key.key_bytes);
 
-        /* The transaction may have created the key again and locked it for the
-         * same client. In that case the lock must stay. */
+        /* A transaction can delete a locked key, and then recreate and lock it
+         * for the same client. Do not release that new lock. */
         if (current == NULL || current->session != deleted->session) {
             kv_mutate_unlock(kv, deleted->session, &key);
         }
@@ -154,14 +155,14 @@ enum kv_result kv_txn_apply(struct kv *kv, struct kv_command_reader reader)
         kv_txn_drop_deleted_trees(kv);
     }
     kv->rest.is_left = kv->deleted_tree_count > 0;
-    /* The transaction put the pairs and nodes that it removed on the garbage
-     * list, kv->gone. A rollback returns them to the tree, so take them off
-     * that list. Otherwise removing one again would link it into the list
-     * twice. */
+    /* A rollback brings back the keys that the transaction deleted or replaced.
+     * Take them off kv->gone, the linked list of items to free later. Otherwise
+     * a later deletion would add a key to the list twice, and corrupt the
+     * list. */
     while (!holds && kv->gone != gone_before) {
-        /* Drop the garbage list's reference to its first item. An item that
-         * existed before the transaction survives, because the old tree still
-         * holds a reference. */
+        /* Remove one item from the list. This cannot free anything that the
+         * rollback needs, because we still hold a reference to the original
+         * tree, `before`. */
         kv->gone = kv_tree_free(kv->gone, 1);
     }
     kv_tree_release_later(holds ? before : kv->root, &kv->gone);

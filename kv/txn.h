@@ -18,11 +18,12 @@ enum { KV_TXN_READ_BYTES = 8 << 20, KV_TXN_PAIR_BYTES = 200 };
 
 struct kv_txn_result {
     enum kv_result result;
-    /* A counted reference that keeps the operation's result in memory. Read the
-     * result with kv_txn_each().
+    /* A counted reference to the data that the operation returns. Read it with
+     * kv_txn_each().
      *
-     * Points to the key's pair as the operation left it, or is NULL if the key
-     * is missing. For a read by prefix, points to the whole tree. */
+     * For a single key, this is the key-value pair after the operation, or NULL
+     * if there is none. For a read by prefix, it is the root of the whole
+     * tree. */
     struct kv_item *held;
     /* For a read by prefix, the positions of the matching keys in sorted
      * order. */
@@ -41,11 +42,11 @@ struct kv_txn {
     struct kv_txn *next;
 };
 
-/* Asks for a transaction's results to be stored in *txn when its log entry is
- * applied. First zero *txn, and pick a unique nonzero ticket. Put that ticket
- * in both txn->ticket and the command that you submit.
+/* Registers *txn to receive a transaction's results when its log entry is
+ * applied. The caller must keep *txn valid until kv_txn_end().
  *
- * The caller owns *txn, and must keep it valid until kv_txn_end(). */
+ * Results are matched by ticket, a unique nonzero id. Set txn->ticket to the
+ * ticket in your command, and all other fields to 0. */
 void kv_txn_begin(struct kv *kv, struct kv_txn *txn);
 
 /* Undoes kv_txn_begin(), so that `txn` no longer waits for results. Any results

@@ -99,8 +99,8 @@ static bool affects(const struct kv *kv, const struct kv_range *range,
     if (is_within(range, &watch->range)) {
         return true;
     }
-    /* Suppose that a client watches "a/b", and all keys under "a/" are about to
-     * be deleted. Notify the client only if "a/b" exists now. */
+    /* Deleting a prefix such as "a/" also affects a watch on "a/b". But if no
+     * watched key exists, the deletion changes nothing for that watch. */
     return is_within(&watch->range, range) &&
            kv_first(kv->root, kv_span_of(kv->root, &watch->range)) != NULL;
 }

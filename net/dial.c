@@ -23,9 +23,10 @@ static const char *announced_by(const struct net *net,
 
         if (connection->fd >= 0 && net_is_member(net, connection) &&
             connection->hello.server_id == peer->target.server_id) {
-            /* The peer has been up since it opened this connection. If dialing
-             * it failed during that time, it has probably moved. Then try the
-             * address that it gave in its handshake. */
+            /* The peer has connected to us, so we know that it is running. If
+             * our attempts to dial it have still failed since then, it has
+             * probably moved. In that case, use the address from its
+             * handshake. */
             return peer->last_failure_ms > connection->opened_ms
                        ? connection->hello.raft_address
                        : peer->target.address;

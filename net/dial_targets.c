@@ -24,9 +24,10 @@ static bool is_peer_of(const struct net_peer *peer,
     if (sought == target->server_id) {
         return true;
     }
-    /* We dialed the right address, but expected a different server id than
-     * `target` has. The connection is still usable if either id is unknown, or
-     * if the server that answered turned out to be `target`. */
+    /* The address matches, but the connection was opened for a different server
+     * id. A loose match allows that if one of the two ids was left unspecified.
+     * It also allows it if the server that actually answered is the one we now
+     * want. */
     return !exactly &&
            (sought == RAFT_NO_SERVER || target->server_id == RAFT_NO_SERVER ||
             (peer->hello_known && peer->hello.server_id == target->server_id));
@@ -37,9 +38,9 @@ static bool is_peer_of(const struct net_peer *peer,
 static struct net_peer *take_matching_peer(struct net_peer *old[], size_t count,
                                            const struct net_target *target)
 {
-    /* Search twice. First look for a connection with the same address and
-     * server id as `target`. Then also accept looser matches, such as a
-     * connection to that address whose server id is unknown. */
+    /* Prefer a connection that matches both the target's address and its server
+     * id. Only if there is none, make a second pass that is less strict about
+     * the id. */
     for (int exactly = 1; exactly >= 0; exactly--) {
         for (size_t i = 0; i < count; i++) {
             struct net_peer *const peer = old[i];
@@ -69,9 +70,9 @@ static bool should_skip(const struct net *net, const struct net_target *targets,
         const bool same_address =
             strcmp(targets[j].address, target->address) == 0;
 
-        /* If a server id is listed twice, dial only the first entry. If an
-         * entry has no id, compare addresses instead, and prefer an entry that
-         * has an id. */
+        /* A target with a server id is a duplicate if an earlier target has the
+         * same id. A target without an id is a duplicate if another target will
+         * be dialed at the same address. */
         if (target->server_id == RAFT_NO_SERVER
                 ? same_address && (!same_id || j < i)
                 : same_id && j < i) {
@@ -146,9 +147,9 @@ bool net_redial(struct net *net, raft_server_id server_id)
             continue;
         }
         peer->awaiting_hello = true;
-        /* Forget earlier failures, so that the next attempt dials the peer's
-         * configured address. After a failure, dial.c may guess that the peer
-         * has moved, and dial elsewhere. */
+        /* Make the next attempt use the peer's configured address. If we
+         * remembered earlier failures, dial.c might try a different address
+         * instead. */
         peer->last_failure_ms = 0;
         peer->backoff_ms = 0;
         if (peer->state == NET_PEER_WAITING) {

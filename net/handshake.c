@@ -122,9 +122,9 @@ static const char *reply_to_hello(struct net *net,
         net->stats.frames_rejected++;
         net_log_rejection(net, connection->from, rejection);
     } else if (frame->route.to == net->self.server_id) {
-        /* The peer asked for us by id, so it is reconnecting on purpose. Close
-         * its older connections. A peer that omits our id may just be trying an
-         * unfamiliar address, and still need its existing connection. */
+        /* A HELLO that is addressed to our id means that the peer will use this
+         * connection from now on. So close its older ones. A HELLO without a
+         * recipient only asks who we are, and replaces nothing. */
         close_older(net, connection);
     }
     const char *const reason = net_connection_send_hello(net, connection, id);

@@ -41,9 +41,10 @@ oldest_non_member(const struct net *net, bool unidentified_only, size_t *count)
 static void evict_if_needed(struct net *net)
 {
     const bool is_full = net->inbound_count == NET_MAX_INBOUND;
-    /* Until this server joins a cluster, even its future peers are non-members.
-     * To protect them, count only the connections that have not passed the
-     * handshake, and close those first. */
+    /* Before this server joins a cluster, even its future peers are
+     * non-members, and we do not want to disconnect them. So at that stage, the
+     * limit on non-members applies only to connections that have not passed the
+     * handshake. */
     const bool has_no_cluster = net->self.cluster_id == 0;
     size_t count;
     struct net_connection *victim =
@@ -84,8 +85,9 @@ static void add_inbound(struct net *net, int fd,
     net->inbound[net->inbound_count++] = connection;
 }
 
-/* Must not be called from a net_events callback, because it may free
- * connections. */
+/* Accepts new connections, and may free old ones to make room. Do not call it
+ * from a net_events callback, whose own connection could be freed while in
+ * use. */
 void net_accept(struct net *net)
 {
     for (int i = 0; i < MAX_ACCEPTS_PER_POLL; i++) {

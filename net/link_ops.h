@@ -28,13 +28,14 @@ struct net_link_ops {
      * key (a server has several while keys are being rotated), plus one if
      * plaintext is allowed. */
     size_t method_count;
-    /* Sets up a new connection on socket `fd`. Returns NULL on success, or an
-     * error message. Sets *link to the encryption state, or to NULL for
-     * plaintext.
-     *
-     * `method` selects the way to connect, from 0 to method_count - 1. For an
-     * inbound connection, it is NET_LINK_INBOUND. */
-    const char *(*open)(void *self, int fd, int method, void **link);
+    /* Sets up a new connection on socket `fd`. Sets *link to the encryption
+     * state, or to NULL for plaintext. Returns NULL on success, or an error
+     * message. */
+    const char *(*open)(void *self, int fd,
+                        /* Which TLS key (or plaintext) to dial with, from 0 to
+                         * method_count - 1. Pass NET_LINK_INBOUND if the other
+                         * server dialed us. */
+                        int method, void **link);
     /* Frees a connection's encryption state. The caller closes the socket. */
     void (*close)(void *link);
     /* Reads up to `max` decrypted bytes, and sets *count to the number read (0

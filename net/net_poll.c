@@ -138,10 +138,8 @@ static int sleep_for(struct net *net, uint64_t ms)
         net_select_readable(&net->select_set, net->wake_fds.read_fd)) {
         net_wake_drain(&net->wake_fds);
     }
-    /* While wake_wanted is set, net_wake() assumes that a wake-up is pending
-     * and does not write to the pipe. So clear the flag after emptying the
-     * pipe, never before. Otherwise we could end up with the flag set and the
-     * pipe empty. */
+    /* We are awake now, so clear the request to wake up. While the flag is set,
+     * net_wake() assumes that a wake-up is pending, and does nothing. */
     atomic_exchange(&net->wake_wanted, false);
     errno = error;
     return count;

@@ -34,9 +34,10 @@ struct net_peer *net_peer_create(struct net *net,
  * nothing until it becomes writable. */
 void net_peer_flush(struct net *net, struct net_peer *peer)
 {
-    /* During the handshake, ignore `blocked` and try to write on every call.
-     * TLS holds back our data until the peer answers, and that answer may have
-     * arrived since the last try. */
+    /* If the last write was incomplete (`blocked`), we normally wait until the
+     * socket has room. During the handshake we keep retrying instead. A write
+     * then stalls because TLS awaits the peer's answer, not because the socket
+     * is full. */
     if (peer->state < NET_PEER_HANDSHAKING ||
         (peer->state == NET_PEER_OPEN && peer->connection.blocked) ||
         !net_connection_has_output(&peer->connection)) {
@@ -75,10 +76,10 @@ void net_peer_writable(struct net *net, struct net_peer *peer)
     net_peer_flush(net, peer);
 }
 
-/* Returns true if the connection to `peer` is a duplicate that should be
- * closed. That is the case if we dialed the address without knowing which
- * server runs there, and reached a server to which we are already connected. A
- * connection dialed for a specific server id never counts as a duplicate. */
+/* Returns true if this connection should be closed as a duplicate. We sometimes
+ * dial a bare address, such as one from --peers, without knowing the server's
+ * id. Only such a connection can be a duplicate, by reaching a server that we
+ * are already connected to. */
 static bool is_redundant(const struct net *net, const struct net_peer *peer)
 {
     for (size_t i = 0; i < net->peer_count; i++) {
@@ -111,9 +112,9 @@ static const char *mark_open(struct net *net, struct net_peer *peer)
         net->now_ms + NET_PING_INTERVAL * (uint64_t)net->heartbeat_ms;
     net_log(net, "peer connected addr=%s id=%016" PRIx64, peer->dialled,
             peer->hello.server_id);
-    /* If we dialed without knowing the peer's id, repeat our HELLO, now
-     * addressed to that id. This tells the peer to close any older connections
-     * from us, such as one left over from before we restarted. */
+    /* If our first HELLO did not name the peer, the peer took it as a mere
+     * probe. Send another with the peer's id, to say that we will keep this
+     * connection. The peer then closes any stale connections from us. */
     return peer->target.server_id == RAFT_NO_SERVER
                ? net_connection_send_hello(net, &peer->connection,
                                            peer->hello.server_id)
@@ -150,9 +151,9 @@ static const char *handle_hello(struct net *net, struct net_peer *peer,
 
     if (net_peer_has_moved(peer) &&
         hello->server_id != peer->target.server_id) {
-        /* We guessed the peer's new address, but reached some other server.
-         * Return now, so that we do not record that server's details as the
-         * peer's. */
+        /* The peer's configured address failed, so we tried another address to
+         * which it might have moved. A different server answered there. Return
+         * before we record that server's details as the peer's. */
         return net_reason_wrong_server;
     }
     peer->awaiting_hello = false;
@@ -193,10 +194,10 @@ const char *net_peer_on_frame(struct net *net, struct net_peer *peer,
         }
         if (frame->type == FRAME_PONG && peer->state == NET_PEER_OPEN &&
             frame->route.from == peer->hello.server_id) {
-            /* The peer has answered our PING, so reset the reconnection
-             * backoff. A completed handshake would not prove that the
-             * connection works, because a peer replies even when it rejects
-             * us. */
+            /* Reset the reconnection backoff only now, when the peer has
+             * answered a PING. That proves that the peer has accepted us. The
+             * handshake does not, because a peer sends its HELLO even to
+             * servers that it rejects. */
             peer->attempts = 0;
             peer->backoff_ms = 0;
             peer->ping_sent = false;

@@ -43,9 +43,9 @@ static void resend_hello(struct net *net)
             (!connection->hello_received && !connection->refused)) {
             continue;
         }
-        /* Also disconnect any server whose handshake we rejected, so that it
-         * tries again. Our cluster id may have just changed to match that
-         * server's. */
+        /* If we rejected this server earlier, hang up so that it reconnects and
+         * is checked again. We may accept it now, for example if we have just
+         * joined its cluster. */
         if (connection->refused ||
             net_foreign_cluster(net, &connection->hello) ||
             net_connection_send_hello(net, connection,
@@ -232,9 +232,9 @@ static void configure(void *self, const struct raft_config *config)
     net->has_moved = false;
     for (size_t i = 0; i < config->member_count; i++) {
         const struct raft_member *const member = &config->members[i];
-        /* The configuration may list this server under an address that it no
-         * longer uses. Dial that address to learn who is there now. For
-         * example, we may have swapped addresses with another member. */
+        /* If we restarted at a new address, the configuration may still list
+         * our old one. Dial the old address too, without expecting a particular
+         * id. Another member may have moved there, and we need to find it. */
         const bool is_old_address =
             member->id == net->self.server_id &&
             strcmp(member->address, net->self.raft_address) != 0;

@@ -25,10 +25,9 @@ static void send_ping(struct net *net, struct net_peer *peer)
         return;
     }
     peer->ping_sent = true;
-    /* Record where the PING ends in the output stream, so that we can tell when
-     * it has been delivered. This may be a slight overestimate (queued
-     * heartbeats can be dropped), which at worst delays the timeout a
-     * little. */
+    /* Record the PING's position in the output stream, so that we can tell when
+     * TCP has delivered it. The position need not be exact: an unsent heartbeat
+     * ahead of the PING may still be discarded. */
     peer->ping_end = connection->sent_bytes + net_buffer_count(&connection->tx);
     peer->acked_bytes = acked_bytes(connection);
     peer->acked_ms = net->now_ms;
@@ -38,11 +37,10 @@ static void check_pong_timeout(struct net *net, struct net_peer *peer)
 {
     const uint64_t acked = acked_bytes(&peer->connection);
 
-    /* On a slow link, the PING may still be queued behind other data, so the
-     * peer cannot answer yet. Restart the timeout as long as that data keeps
-     * moving.
+    /* On a slow link, the PING may be stuck behind other data. So restart the
+     * timeout whenever TCP makes progress toward delivering the PING.
      *
-     * Stop once the PING is delivered, because TCP keeps acknowledging data
+     * Progress after the delivery does not count, because TCP acknowledges data
      * even if the peer's process hangs. */
     if (acked > peer->acked_bytes && peer->acked_bytes < peer->ping_end) {
         peer->acked_ms = net->now_ms;

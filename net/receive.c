@@ -154,9 +154,9 @@ receive_some(struct net *net, struct net_connection *connection, size_t *count)
     return NULL;
 }
 
-/* Treats a partly received AppendEntries request as a heartbeat, at most once
- * per heartbeat interval. Without this, a very slow request would make a live
- * leader look dead. */
+/* While a large AppendEntries request is arriving, the leader's heartbeats are
+ * stuck behind it. To prevent an election, this gives Raft a substitute
+ * heartbeat, at most once per heartbeat interval. */
 static void deliver_implied_heartbeat(struct net *net,
                                       struct net_connection *connection)
 {

@@ -303,8 +303,8 @@ static bool is_valid_chunk(const struct raft_install_snapshot *is)
         return false;
     }
     if (is->is_heartbeat) {
-        /* An InstallSnapshot that is only a heartbeat must carry no snapshot
-         * data. */
+        /* Unlike in the paper, a follower that needs a snapshot gets its
+         * heartbeats as InstallSnapshot requests. Those must be empty. */
         return is->byte_count == 0 && !is->done;
     }
     /* The final chunk must set `done`, and is the only one that may be

@@ -24,9 +24,9 @@ size_t batcher_target_size(struct batcher *batcher, bool decided,
     /* A batch has just completed, and its clients will probably send more
      * requests. Waiting briefly for those makes the next batch larger. */
     if (decided && batcher->count > 0) {
-        /* For example, if 6 requests just completed and 2 are queued, there are
-         * probably 8 active clients. Start the next batch once three quarters
-         * of them (6) have a request queued. */
+        /* Assume that each request, just completed or still queued, comes from
+         * a different client. Wait until three quarters of those clients have a
+         * request queued. */
         batcher->wanted = ((batcher->count + waiting) * 3 + 3) / 4;
         batcher->count = 0;
         batcher->until_ns = now_ns + raft_max(NS_PER_MS, batcher->round_ns / 4);

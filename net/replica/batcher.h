@@ -32,14 +32,12 @@ struct batcher {
 /* Records that a batch of `count` requests is now in flight. */
 void batcher_start(struct batcher *batcher, size_t count, uint64_t now_ns);
 
-/* Returns how many requests must be queued before the next batch starts.
- * SIZE_MAX means "wait for the previous batch", and 1 means "start with
- * whatever is queued".
- *
- * `decided` is true if the previous batch has completed. `waiting` is the
- * number of requests queued now, which helps to estimate how many clients are
- * active. */
-size_t batcher_target_size(struct batcher *batcher, bool decided,
+/* Returns how many requests must be queued before the next batch starts, or
+ * SIZE_MAX if the previous batch must complete first. */
+size_t batcher_target_size(struct batcher *batcher,
+                           /* True if the previous batch has completed. */
+                           bool decided,
+                           /* The number of requests that are queued now. */
                            size_t waiting, uint64_t now_ns);
 
 #endif

@@ -17,9 +17,10 @@
 /* How often to measure free space while this server is not writing to disk.
  * During writes, the storage layer measures it anyway. */
 #define IDLE_NS (1000 * NS_PER_MS)
-/* How long the leader rejects writes after its own disk fills. The followers
- * store the same data, so their disks may be full too, and they need time to
- * tell the leader. Writes then resume if a majority has space. */
+/* When the leader's disk fills, the followers' disks may be full too. The
+ * leader pauses writes for this long, so that the followers can report that.
+ * Afterward, any majority with free space is enough, even without the
+ * leader. */
 #define PEER_REPORT_NS (1000 * NS_PER_MS)
 
 /* ---- This server's disk -------------------------------------------------- */
@@ -146,11 +147,12 @@ static bool quorum_lacks_space(const struct server *server, char *names,
     const struct raft_votes old = raft_count_votes(config, false, has_space);
     const struct raft_votes new = raft_count_votes(config, true, has_space);
 
-    /* Reject writes if some member's disk is full and no reachable majority has
-     * space. Also reject them just after our own disk fills. The followers
-     * store the same data, so they may be about to report full disks too. */
+    /* If no disk is full, accept writes. Otherwise we need a majority of
+     * members that are reachable and have space. */
     return used > 0 && (old.yes < old.majority ||
                         (config->is_joint && new.yes < new.majority) ||
+                        /* If our own disk just filled, give the followers time
+                         * to report whether theirs are full too. */
                         server->ticked_until_ns <
                             server->disk_space.full_since_ns + PEER_REPORT_NS);
 }
@@ -169,9 +171,9 @@ static void check_disks(struct server *server)
         quorum_lacks_space(server, names, sizeof names);
     status->disk_full_reason[0] = '\0';
     if (disk_space->rejects_writes) {
-        /* Suggest deleting data only if deletions still get through. They do if
-         * the state machine can tell them from other writes, using its optional
-         * adds_data callback. */
+        /* Build the error message for clients. It suggests deleting data only
+         * if the state machine has an adds_data() callback. Without one, we
+         * cannot recognize deletions, and reject them like any other write. */
         snprintf(status->disk_full_reason, sizeof status->disk_full_reason,
                  "no room on the disk of %s: %sfree up disk space there", names,
                  server->machine.adds_data != NULL ? "delete data, or " : "");
@@ -217,8 +219,9 @@ bool disk_space_reject_write(struct server *server, struct request *request)
     struct disk_space *disk_space = &server->disk_space;
 
     disk_space->admitted_bytes += params->command_bytes;
-    /* A burst of writes could fill the disk between two timed checks of free
-     * space. So also check after every MIN_GAIN_BYTES (1 MiB) of writes. */
+    /* A burst of writes could fill the disk before the next periodic check, so
+     * also check after every 1 MiB. MIN_GAIN_BYTES is reused here only because
+     * it has that size. */
     if (disk_space->admitted_bytes > MIN_GAIN_BYTES) {
         check_disks(server);
     }

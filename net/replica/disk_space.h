@@ -17,7 +17,8 @@
 
 enum disk_space_state {
     DISK_SPACE_OK = 0,
-    /* Free space is below 1.5 * (size of a snapshot + size of a log file). */
+    /* An early warning: there is still room for a snapshot and one more log
+     * segment, but with less than 50% to spare. */
     DISK_SPACE_LOW,
     DISK_SPACE_FULL
 };

@@ -76,9 +76,10 @@ void server_on_message(struct server *server,
         }
         break;
     case RAFT_APPEND_ENTRIES_RESULT:
-        /* Do not advance Raft's clock before handling a follower's reply. A
-         * leader steps down if a majority stays silent for an election timeout
-         * (CheckQuorum). This reply may be the one that prevents that. */
+        /* Handle the reply before advancing Raft's clock. Otherwise, after a
+         * pause of this process, the leader would time out before seeing the
+         * waiting replies. It would think its followers silent, and step down
+         * (CheckQuorum). */
         receive(server, message);
         break;
     case RAFT_REQUEST_VOTE:
@@ -95,9 +96,8 @@ void server_on_message(struct server *server,
         }
         break;
     case RAFT_INSTALL_SNAPSHOT_RESULT:
-        /* A follower has answered a snapshot chunk. Tell Raft before advancing
-         * its clock, or the follower might count as silent. A leader steps down
-         * when a majority is silent for too long (CheckQuorum). */
+        /* Do not call advance_clock() first. The leader could then time out and
+         * step down, although this follower's reply has already arrived. */
         receive(server, message);
         snapshots_on_reply(server, message);
         break;
@@ -183,15 +183,17 @@ static bool accepts_requests(struct server *server)
 {
     char reason[1];
 
-    /* A new cluster may be a duplicate, for example if one backup was restored
-     * on two machines. Leave requests queued while this server looks for the
-     * other cluster. */
+    /* A newly created or restored server first checks that no other cluster
+     * already serves its clients. Leave requests queued during that short
+     * check. If it finds such a cluster, this server may have to stop
+     * serving. */
     if (self_bootstrap_in_grace_period(server) ||
         clones_in_grace_period(server)) {
         return false;
     }
-    /* Reject everything if our cluster is an accidental duplicate of another.
-     * If both served clients, their data would diverge. */
+    /* Reject all requests if another cluster should serve our clients instead.
+     * That can happen if an operator restores one backup on two machines. If
+     * both served clients, their data would diverge. */
     if (join_must_yield(server, reason, sizeof reason)) {
         reject_requests(server, request_queue_take_all(server->request_queue));
         return false;
@@ -210,10 +212,10 @@ static void step_node(struct server *server)
                           request_queue_take_others(server->request_queue));
     }
     report_persisted(server);
-    /* Advance the clock after taking reads from the queue, and before serving
-     * them. Suppose that this process was paused just before a read arrived.
-     * With an outdated clock, the leader could trust an expired lease and
-     * return stale data (docs/consistency.md). */
+    /* Bring Raft's clock up to date after dequeuing reads, and before serving
+     * them. If this process was paused, the leader's read lease may have
+     * expired meanwhile. The leader must notice that, or it could return stale
+     * data (docs/consistency.md). */
     advance_clock(server);
     writes_poll(server, accepts);
     reads_start(server, accepts);

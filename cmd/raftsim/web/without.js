@@ -113,8 +113,8 @@ function switchRule() {
 const searchButton = (tag) => (SEARCHABLE.includes(tag)
   ? [element('button', {class: 'link', 'data-search': tag, click: () => goWithout(tag)}, 'Find another example')] : []);
 
-// Draws a checkbox that turns one Raft rule on and off. It is ticked if the scenario says
-// `with=RULE`, and unticked if it says `without=RULE`. For other scenarios, nothing is drawn.
+// A scenario can turn one Raft rule on or off, with the option `with=RULE` or `without=RULE`. Draws
+// a checkbox for that rule, or nothing if the scenario has neither option.
 function drawSwitch(text = played) {
   const [, , variant, name] = TRIAL.exec(text) || [], isLesson = text === played && Boolean(lessonHere());
   redraw('switch', [variant, name, isLesson], () => {
