@@ -19,16 +19,18 @@
 
 typedef unsigned long long ull;
 
-/* Each server has its own copy of the user's state machine. These three extra
- * copies apply each write before any server does. */
+/* Indexes for the copies of the user's state machine. Each simulated server has
+ * one copy. Three reference copies, which never restart or load a snapshot,
+ * establish the results that the servers must match. */
 enum {
-    /* This copy's results from apply() are taken as the correct ones. */
+    /* The state machine copy that supplies the expected results of apply(). All
+     * lower indexes belong to the servers' own copies. */
     COPY_FIRST = CLUSTER_MAX_SERVERS,
     /* This copy repeats the same writes, to check that apply() is
      * deterministic. */
     COPY_SECOND,
-    /* This copy is also queried after each entry, to check that queries do not
-     * change later results. */
+    /* A state machine copy that is queried after every log entry. If its
+     * results from apply() then differ, a query has modified the state. */
     COPY_READ,
     COPY_COUNT
 };
@@ -54,8 +56,8 @@ struct step {
     uint64_t random;
     /* The encoded write, or empty if this log entry is not a client write. */
     struct bytes command;
-    /* What each of the user's callbacks returned the first time that it ran for
-     * this entry. Every server must get the same output. */
+    /* The expected output of each user callback at this point in the log. Every
+     * server's output is compared with it. */
     struct output output[OUTPUT_COUNT];
     struct bytes snapshot; /* the snapshot taken at this entry, if any */
 };
@@ -65,8 +67,8 @@ struct plugin_state {
     struct copy {
         struct machine_adapter state;
         struct server_machine machine;
-        /* The last index of the snapshot that this state machine has loaded, or
-         * 0 if it has loaded none. */
+        /* If this state machine was restored from a snapshot, the index of the
+         * last log entry that the snapshot covers. Otherwise 0. */
         raft_index loaded;
         /* The buffer in which each write is passed to the user's apply(). */
         uint8_t
@@ -89,8 +91,8 @@ struct plugin_state {
 };
 
 static const struct trial *current_trial;
-/* The number that rand() returns right after srand(1). If we get another number
- * after srand(1), the user's code has called rand() in between. */
+/* The first number that rand() returns with seed 1. We use it to detect whether
+ * the user's apply() has called rand(). */
 static int first_rand;
 
 static uint64_t hash_of(uint64_t seed, const void *bytes, size_t count)
@@ -226,9 +228,9 @@ static void end_read_only_call(struct plugin_state *plugin_state,
 
 /* ---- Writes and reads ---------------------------------------------------- */
 
-/* Checks that one of the user's callbacks gives the same output on every copy
- * of the state machine, at log index `index`. The output of the first copy to
- * run the callback is stored as the expected one. */
+/* Checks that all replicas of the user's state machine agree on a callback's
+ * output at log index `index`. A reference replica reports its output first,
+ * and the others are compared with it. */
 static void compare_output(struct plugin_state *plugin_state, size_t copy_index,
                            raft_index index, int callback, struct output output)
 {
@@ -358,10 +360,11 @@ static void apply(struct plugin_state *plugin_state, size_t copy_index,
                    output_of(reply.bytes, reply.byte_count));
 }
 
-/* Generates the write for the next log entry from the seed `random`, and
- * appends it to plugin_state->steps. The write gets the timestamp `time_us`.
+/* Adds a record for the next log entry to plugin_state->steps.
  *
- * For an entry that has no write, such as a no-op, pass 0 as `random`. */
+ * If `random` is 0, the entry has no write, like a no-op. Otherwise the user's
+ * code generates a write from `random`, and the write gets the timestamp
+ * `time_us`. */
 static void add_step_at(struct plugin_state *plugin_state, uint64_t random,
                         uint64_t time_us)
 {
@@ -498,9 +501,9 @@ static void on_saved(struct cluster_server *server, raft_index index)
 
     plugin_state->held = copy->machine.hold(copy->machine.self);
     plugin_state->held_index = index;
-    /* Check that taking the snapshot left the state unchanged. Skip this if the
-     * user wrote their own snapshot function, hold(). A copy-on-write hold()
-     * has to update reference counts in the state. */
+    /* Check that taking the snapshot left the state unchanged. The exception is
+     * a user who freezes the state with a hold() callback. That callback may
+     * legitimately change the state, by updating reference counts. */
     end_read_only_call(plugin_state, user_state,
                        current_trial->machine->hold == NULL);
     if (plugin_state->held == NULL) {
@@ -563,8 +566,9 @@ static void on_crashed(struct cluster *cluster)
 static void on_destroy(struct cluster *cluster)
 {
     struct plugin_state *plugin_state = plugin_state_of(cluster);
-    /* After a crash in the user's code, do not call the user's clear() to free
-     * the state. It might follow a half-initialized pointer and crash again. */
+    /* If a user callback is still marked as running, it crashed and may have
+     * left the state corrupt. Freeing that state with the user's clear() could
+     * then crash again. */
     const bool can_clear = !plugin_state->running_callback ||
                            current_trial->machine->clear == NULL;
 
@@ -603,10 +607,9 @@ struct machine_plugin *trial_plugin_init(const struct trial *trial)
 
 enum { MINUTE = 60, HOUR = 60 * MINUTE, DAY = 24 * HOUR };
 
-/* Counts down through round durations: whole days, then hours, minutes and
- * seconds. Returns the one that follows `age`, in seconds.
- *
- * These are the ages at which a state machine is likely to expire old data. */
+/* Returns the next smaller age at which to test whether data expires. Ages are
+ * in seconds. They fall a day at a time, then by hours, minutes and seconds,
+ * because programs tend to choose round expiry times. */
 static int next_age(int age)
 {
     if (age > 2 * DAY) {
@@ -625,9 +628,9 @@ static uint64_t hash_reads(struct plugin_state *plugin_state, uint64_t hash)
         begin_read_only_call(plugin_state, COPY_FIRST, "read()", false);
     char answer[REPLICA_ANSWER_BYTES + GUARD_BYTES];
 
-    /* The user's read callback is allowed to format local times. Switch to UTC,
-     * so that its output is comparable between test runs in different time
-     * zones. */
+    /* trial.c varies the time zone to check that apply() ignores it. But read()
+     * cannot change the state, so it may use local time. Switch to UTC, so that
+     * a correct read() always gives the same output. */
     (void)setenv("TZ", "UTC0", 1);
     tzset();
     for (uint64_t i = 0; i < 100 && current_trial->read != NULL; i++) {
@@ -646,10 +649,12 @@ struct trial_hashes trial_plugin_run_standalone(time_t last_write)
         plugin_state_of(&(struct cluster){.checker = checker_create()});
     uint64_t hash = 0;
 
-    /* Catch a state machine that uses the real clock to expire old data. We do
-     * not know how long it keeps data, so send writes of many different ages.
-     * Some of them will then expire between this call and the next, and change
-     * the results. */
+    /* Backdate the writes, to catch a state machine that expires data by the
+     * real clock. Suppose that it keeps data for an hour. A write dated an hour
+     * before `last_write` then expires at `last_write`, so runs before and
+     * after that time give different results.
+     *
+     * We do not know the real expiry time, so try many. */
     for (int age = 366 * DAY; age >= 0; age = next_age(age)) {
         const int64_t second = last_write > age ? last_write - age : 0;
 

@@ -12,12 +12,13 @@
 #include "cmd/raftsim/cluster/machine_plugin.h"
 #include "cmd/raftsim/trial.h"
 
-/* Returns a simulator plugin that tests the user's state machine,
- * trial->machine. The plugin is statically allocated, and keeps the pointer
- * `trial`.
+/* Returns a simulator plugin that tests the user's state machine. The plugin is
+ * statically allocated, and `trial` must stay valid while it is in use.
  *
- * The caller must still set the plugin's fields `fails_precheck`, `verdict` and
- * `program`, which cluster/machine_plugin.h describes. */
+ * The caller must fill in three of the plugin's fields:
+ *   fails_precheck  a check to run before the simulations
+ *   verdict         the message to print if no failure is found
+ *   program         the program's name */
 struct machine_plugin *trial_plugin_init(const struct trial *trial);
 
 struct trial_hashes {
@@ -28,14 +29,14 @@ struct trial_hashes {
 };
 
 /* Applies a fixed series of writes to the user's state machine, without a
- * cluster, and returns hashes of the outcome. The writes' timestamps span the
- * year that ends at `last_write`.
+ * cluster, and returns hashes of the outcome. The writes are dated up to the
+ * time `last_write`.
  *
- * For a correct state machine, the hashes do not depend on when this function
- * is called.
+ * Call this once before that time and once after. Different hashes show that
+ * the state machine reads the real clock.
  *
- * Make each call in a new child process, because the function leaks memory and
- * changes the time zone. */
+ * Make each call in a new child process, because it leaks memory and leaves the
+ * time zone set to UTC. */
 struct trial_hashes trial_plugin_run_standalone(time_t last_write);
 
 #endif

@@ -27,12 +27,13 @@ raft_term player_term(const struct player *player, size_t server_index)
 }
 
 /* Returns a number that grows whenever the server starts an election or a
- * PreVote round. The term alone would not do, because PreVote leaves it
- * unchanged. So add the number of PreVote rounds, which rule PV_1 counts. */
+ * PreVote round. */
 static uint64_t campaign_count(const struct player *player, size_t server_index)
 {
     const struct raft_node *node = player->cluster->servers[server_index].node;
 
+    /* An election increments the term, but a PreVote round does not. So add the
+     * number of times that this server has started PreVote (rule PV_1). */
     return player_term(player, server_index) +
            raft_node_rule_count(node, PV_1)->taken;
 }

@@ -20,12 +20,13 @@ struct field {
     size_t offset;
 };
 
-/* Builds a `struct field` for one member of a struct. For example, these
- * describe options.pre_vote (a bool) and message.request_vote.last_log_term (a
- * uint64_t):
+/* Builds a `struct field` that describes `member` of the struct `type`.
  *
- *   FIELD(struct raft_options, , pre_vote, SWITCH)
- *   FIELD(struct raft_message, request_vote., last_log_term, 64) */
+ * `part` is the path to a nested member, such as `request_vote.` with its dot.
+ * Leave it empty for a direct member.
+ *
+ * `kind` is the member's C type: SWITCH for bool, 32 for uint32_t, or 64 for
+ * uint64_t. */
 #define FIELD(type, part, member, kind)                    \
     {                                                      \
 #member, FIELD_##kind, offsetof(type, part member) \

@@ -112,8 +112,9 @@ struct panels {
     struct canvas canvases[PANEL_COUNT];
     size_t granted[PANEL_COUNT];
     size_t left;
-    /* The WHY panel explains a list of Raft rules. This is the height of its
-     * first explanation, in screen rows. */
+    /* The minimum height, in rows, of the panel that explains Raft rules (WHY).
+     * It fits the first rule, so that the user can read at least one
+     * explanation in full. */
     size_t first_rule;
 };
 

@@ -286,9 +286,9 @@ static void find_links(const struct cluster_state *now, bool cut,
     }
 }
 
-/* Draws a list of network links, such as "S1,S2>S3" for the links from S1 and
- * S2 to S3. If `cut` is true, lists the broken links. Otherwise lists the links
- * that hold back their messages. */
+/* Draws a list of faulty network links, each written as SENDERS>RECEIVERS. If
+ * `cut` is true, lists the links that lose messages. Otherwise lists those that
+ * delay messages until the scenario releases them. */
 static void put_links(struct canvas *canvas, const struct cluster_state *now,
                       bool cut)
 {

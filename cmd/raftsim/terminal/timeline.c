@@ -62,6 +62,7 @@ static void set_position(struct timeline *timeline, size_t position,
     }
 }
 
+/* Returns false for commands that only display text or set up the cluster. */
 static bool is_event(enum scenario_verb verb)
 {
     return verb != SCENARIO_TITLE && verb != SCENARIO_SAY &&
@@ -69,9 +70,9 @@ static bool is_event(enum scenario_verb verb)
            verb != SCENARIO_OPTIONS && verb != SCENARIO_GIVEN;
 }
 
-/* Numbers the scenario commands that the user can step through, and stores
- * their indexes in timeline->first_lines. Titles, commentary and setup commands
- * get no number. The scan starts at index `line` of scenario->events. */
+/* Finds the scenario commands at which the user can stop when stepping, and
+ * records where each one is in scenario->events. Searches from
+ * scenario->events[line] onwards. */
 static void find_positions(struct timeline *timeline, size_t line)
 {
     const struct scenario *scenario = timeline->scenario;

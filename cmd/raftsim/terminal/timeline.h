@@ -22,9 +22,9 @@ struct timeline {
     /* The number of the last event that was played. It is less than event_count
      * if a failure ended the scenario early. */
     size_t last_position;
-    /* Maps an event's number to its index in scenario->events. The two differ
-     * because lines that only display text or set up the cluster get no
-     * number. */
+    /* The user steps through a scenario by numbered positions. Position n
+     * begins with the command scenario->events[first_lines[n]], and includes
+     * any captions that follow that command. */
     size_t *first_lines;
     /* The number of earlier events that are not loaded into this timeline. It
      * is added to the event number that the user sees. It is 0 except when
@@ -47,8 +47,8 @@ struct timeline {
     struct cluster_state now;
     struct event_summary event_summary;
     /* The effects to display for the current scenario command, such as messages
-     * sent. If timeline_advance() has just run the cluster further, only the
-     * new effects are included. */
+     * sent. After a call of timeline_advance(), this holds only the effects of
+     * that call. */
     struct recording_event part;
     /* The first `kept_blocks` allocations in recording->arena hold the recorded
      * run. The rest hold temporary display data, and are freed whenever the
@@ -72,11 +72,12 @@ void timeline_close(struct timeline *timeline);
  * timeline->last_position. */
 void timeline_seek(struct timeline *timeline, size_t position);
 
-/* Brings the timeline up to date after scenario_extend(). Plays the scenario's
- * new commands, and goes to the last one.
+/* Plays the commands that scenario_extend() has appended to the scenario, and
+ * goes to the last one.
  *
- * Pass the `ticks` value that scenario_extend() reported. The cluster runs for
- * that many ticks before the new commands. */
+ * scenario_extend() can also lengthen the old final command, say from `run 5
+ * delay=2` to `run 8 delay=2`. Pass the difference, here 3, as `ticks`. Those
+ * ticks are played first. */
 void timeline_extend(struct timeline *timeline, uint64_t ticks);
 
 /* Runs the cluster for `ticks` more ticks after the end of the scenario.
@@ -104,10 +105,10 @@ char *timeline_event_text(const struct timeline *timeline, size_t position,
 const char *timeline_title(const struct timeline *timeline);
 const char *timeline_mark(const struct timeline *timeline);
 
-/* Returns the byte offset in the scenario's text at which the current command
- * and its commentary end. If that command failed, returns the offset at which
- * the preceding text ends. Callers cut the text there to continue the scenario
- * differently. */
+/* Returns how many bytes of the scenario's text to keep if the user continues
+ * differently from here. The kept text ends with the current command and its
+ * captions (`say` lines). If that command failed, the kept text ends just
+ * before it. */
 size_t timeline_source_length(const struct timeline *timeline);
 
 /* Returns true if a section heading (a `mark` line) follows event number

@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: MIT
  *
- * trace_view.h - lets the terminal UI display traces. A trace records
- * everything that a real raftd server passed to its Raft code, such as messages
- * and ticks.
+ * trace_view.h - lets the terminal UI display traces. A trace records every
+ * input to a real server's Raft code, such as messages and ticks.
  *
- * The UI was built for the simulator, so each trace event is presented as a
- * simulation with just that event. Messages sent earlier are not shown.
+ * The UI shows one input at a time, with the messages that the server sent in
+ * response. It shows no other messages in flight.
  *
  * The servers are named S1, S2, ... in the order of their trace directories.
  * Members without a trace come last.

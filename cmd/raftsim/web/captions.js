@@ -1,7 +1,7 @@
-// captions.js - describes scenario commands (scenario/verbs.h) and messages in plain English. The
-// page shows these captions when it has nothing more important to report.
+// captions.js - describes scenario commands (scenario/verbs.h) and Raft messages in plain English,
+// for display as captions.
 
-// This table translates the message names used in scenarios into English.
+// Maps each message name used in scenarios to the name that captions use.
 const MESSAGE_NAMES = {
   'request-vote': 'RequestVote request', vote: 'RequestVote reply',
   'pre-vote': 'PreVote request', 'pre-vote-reply': 'PreVote reply',

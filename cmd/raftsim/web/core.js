@@ -82,8 +82,8 @@ class Simulator {
 
   // Advances simulated time by one tick, and returns the new cluster state.
   //
-  // `text` must be the scenario that leads to the new state, so `run 5 delay=2` becomes
-  // `run 6 delay=2`. If play() is later given the same text, it has nothing to do.
+  // The caller passes the scenario's `text` with that tick already added to its final `run`. We
+  // only remember the text, so that play() does not simulate the same scenario again.
   goOn(text) {
     this.text = text;
     return this.read('go_on', 1, LATEST);

@@ -36,10 +36,11 @@ function sitesOf(place, functions) {
   }).filter(({parts}) => parts.length > 1);
 }
 
-// Returns the number of the exercise (lab) in which students implement a Raft rule, or NaN if there
-// is none. `sites` lists the rule's C functions. In docs/labs.md, a heading like "## Lab 2:
-// replication" is followed by lines like "- FILE: FUNCTION()".
+// Returns the number of the lab exercise in which students implement a Raft rule, or NaN if there
+// is none. `sites` lists the C functions that implement the rule.
 function labOf(sites) {
+  // The page embeds docs/labs.md, where each lab lists its functions as "- FILE: FUNCTION()". Find
+  // the lab that lists one of this rule's functions.
   return parseInt(byId('labs').textContent.split(/^## Lab /m).find((lab) =>
     sites.some(({path, name}) => new RegExp(`^- ${path}:.* ${name}\\(`, 'm').test(lab))));
 }

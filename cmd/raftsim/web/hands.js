@@ -70,9 +70,9 @@ function touch(id, key = hand.tool) {
   happen(tools[key][2](id));
 }
 
-// Handles a click on a message in flight. If messages travel automatically, a click drops the
-// message. If the user delivers them by hand, a click delivers it, and Shift-click or Delete
-// (`isLost`) drops it.
+// Drops or delivers a message that the user clicked. While messages are delivered automatically,
+// every click drops. In manual mode, the message is delivered unless `isLost` is true, as it is for
+// a Shift-click.
 const hit = ({words}, isLost) => happen(`${isLost || delayHere() ? 'drop' : 'deliver'} ${words}`);
 
 const buttons = (list) => Object.entries(list).map(([key, [name, line]]) =>

@@ -18,8 +18,8 @@ const lab = {
   // The servers' latest states, ready for drawing. A server's `id` is its display number (1, 2, 3,
   // ...), and its `key` is its Raft server id.
   servers: [],
-  // The cluster's recent events. Each value in the map is [time, sentence]. Removing a server from
-  // the cluster does not remove its events.
+  // The cluster's recent events, each as [time, sentence]. The map's key combines both, so an event
+  // that a server reports repeatedly is stored only once.
   events: new Map(),
   // The cluster's history: [time, state of all servers] for each poll in the last two
   // minutes.
@@ -80,8 +80,9 @@ const newestLeader = () => leadersOf(lab.servers)[0];
 
 /* ---- Server failover ----------------------------------------------------- */
 
-// This function returns the URL of this web UI on another server. The URL carries the recent events
-// and the tutorial progress, so that the new page can continue with them.
+// If the server that hosts this page dies, the browser moves to another member. This function
+// returns the page's URL on the member at address `http`. The URL carries the page's state, so that
+// the user can continue where they were.
 function addressAt(http) {
   const all = {...lab, isOpen: undefined, film: undefined, past: undefined, events: [...lab.events].slice(-MAX_EVENTS_SHOWN),
     servers: lab.servers.map((server) => ({...server, events: []}))};
@@ -92,13 +93,14 @@ function addressAt(http) {
 let [, , brought] = location.hash.split('&');
 if (brought) history.replaceState(null, '', location.hash.split('&').slice(0, 2).join('&'));
 
-// Restores the user's tutorial progress and the event list from the URL. They are there if the
-// browser was redirected to this server because another server stopped responding.
+// Restores the page's state after a failover. When the server that hosts the page dies, the page
+// reopens on another member, and passes its state along in the URL.
 function recall(members) {
   try {
     const {events, client, ...all} = JSON.parse(decodeURIComponent(brought));
-    // Another website could link here with made-up state in the URL. So accept the state only if it
-    // has a real member's id, which that website cannot know.
+    // A link from another website could forge the saved page state, and so make this page send
+    // writes to the cluster. Accept the state only if it contains a real member's id, which
+    // outsiders cannot know.
     if (members.some(({id}) => id === all.servers[0].key)) {
       Object.assign(lab, all, {events: new Map(events), client: client && setTimeout(goOnWriting)});
     }
@@ -113,9 +115,11 @@ const newestFirst = () => [...lab.events.values()].reverse().sort(([a], [b]) => 
 
 /* ---- Past states --------------------------------------------------------- */
 
-// An old and a new leader may coexist so briefly that no poll sees both. Reconstructs the cluster's
-// state during that overlap, from the servers' event times. Returns [[time, servers]], or [] if
-// nothing was missed.
+// The page polls the servers periodically, so it can miss a brief moment with two leaders. This
+// function reconstructs that moment from the times at which the new leader won and the old one
+// stepped down.
+//
+// Returns [[time, servers]], or [] if no such moment was missed.
 function missedState() {
   const timeOf = (server, what) => (server?.events.findLast(([, said]) => said.includes(what))?.[0] || 0) / 1000;
   const won = timeOf(newestLeader(), ' leads term '), goneAt = (server) => timeOf(server, ' steps down');
@@ -160,14 +164,14 @@ const areSame = (a, b) => a && b && a[0] === b[0] && a[2] === b[2];
 function checkFigure3(servers, before) {
   const {leaders, applied, broken} = lab.seen, leader = newestLeader();
   const check = (name, holds, problem) => { if (!holds) broken[name] ??= problem; };
-  // Leader Completeness: the leader must have every committed entry that we know of. We know that
-  // an entry is committed once a server has applied it. Skip entries applied in a term after the
-  // leader's, because a deposed leader may lack those.
+  // Leader Completeness: look for an entry that some server has applied, but that the leader lacks.
+  // Ignore the entry if that server's term was higher than the leader's. The leader is then
+  // outdated, and need not have the entry.
   const missing = leader && Object.keys(applied).find((index) => index >= startOf(leader) && applied[index][3] <= leader.term &&
     !areSame(applied[index], entryAt(leader, index)));
   check('complete', !missing || missing !== lab.seen.missing, `${leader?.name} leads term ${leader?.term} but lacks committed entry ${missing}`);
-  // The page fetches each server's log at a slightly different time, which can cause a false alarm.
-  // So remember the missing entry, and report it only if it is still missing next time.
+  // A leader can seem to lack a committed entry just because we fetched its log a moment too early.
+  // So remember the entry, and report a violation only if the next poll agrees.
   lab.seen.missing = missing;
   for (const server of servers) {
     const {key, name, role, term} = server, start = startOf(server);
@@ -186,8 +190,8 @@ function checkFigure3(servers, before) {
       check('machine', areSame(applied[index], entryAt(server, index)), `${name} applied a different entry at index ${index} than another server did`);
     }
   }
-  // `applied` remembers each applied entry, to check that all servers apply the same one. Servers
-  // report only their latest entries, so forget the older ones.
+  // Servers send us only the end of their logs. Forget the applied entries that lie before all of
+  // those excerpts, because nothing is left to compare them with.
   const oldest = Math.min(...servers.map(startOf));
   Object.keys(applied).filter((index) => index < oldest).forEach((index) => delete applied[index]);
   // Log Matching: if two logs have an entry with the same index and term, all earlier entries must
@@ -268,8 +272,8 @@ async function write({key, name, disk_ms}) {
   else if (status === 307 || type === 'opaqueredirect') lab.said = `${name} is not the leader, so it redirects the client to the leader.`;
   else if (status === 503) lab.said = `${name} rejected x=${value}, so the write did not take effect.`;
   else lab.said = `${name} did not confirm the write: x=${value} may be committed later, or never.`;
-  // Update the tutorial's progress. Its goals include a committed write, a write that succeeds
-  // despite a slow disk, and a write that fails without a majority.
+  // Record how the write ended, for the tutorial's goals. One goal is to keep a committed write
+  // through three crashes, so `crashes` counts the server crashes since this write.
   if (ok) lab.done.written = {says: `x=${value}`, crashes: 0};
   lab.done.slow ||= ok && disk_ms > 0;
   lab.done.stuck ||= !ok && lab.servers.filter(isStopped).length > lab.servers.length / 2;
@@ -323,8 +327,8 @@ const labActions = [
 const labGoals = [
   ['Get two leaders at once', 'Choose “Isolate” and click the leader. The other servers elect a new leader, while the isolated one still believes that it leads. If the old leader steps down before the new one is elected, press “Heal everything” and try again.',
     'The old and the new leader are in different terms. That is safe, because the old leader cannot reach a majority, and so cannot commit anything. After one election timeout without replies from a majority, it steps down (CheckQuorum).',
-    // Search the cluster's history for a moment with two leaders. The "Show that moment" button
-    // displays the result.
+    // Tests whether this tutorial goal is reached, by searching the recorded cluster states
+    // (`film`) for one with two leaders. Returns that state, so that the user can view it again.
     () => lab.film.find(([, servers]) => leadersOf(servers).length > 1)],
   ['Lose an uncommitted write', 'Press “Write continuously”, then isolate the leader. Once there is a new leader, press “Heal everything”.',
     'A write that reached only the isolated leader was never committed, and its client never got a confirmation. The new leader can therefore safely overwrite it.',
@@ -358,8 +362,9 @@ function wordOf([term, mark, command]) {
   // A simulated log can hold only writes of the form KEY=VALUE. Append "=" to any other
   // command, such as "delete x", so that its text still appears in the log.
   const pair = command.includes('=') ? command : `${command}=`;
-  // raftd cuts a long value to 200 bytes, and appends a note such as "... (900 bytes)". The
-  // simulator also shows only 200 bytes, so drop 20 more to leave room for that note.
+  // raftd abbreviates a long value, and ends it with a note such as "... (900 bytes)". Remove 20
+  // characters before that note. Otherwise the simulator would find the value too long, and
+  // abbreviate it again.
   const says = {n: 'no-op', c: 'members'}[mark] || (command && pair.replace(/(?:\\x..|[^\\]){20}(?=\.\.\. \(\d+ bytes\)$)/, '')
     .replace(/[ ,;]/g, (c) => `\\x${c.charCodeAt(0).toString(16)}`));
   return says ? `${term}:${says}` : term;
@@ -395,9 +400,8 @@ const drawButtons = (list) => list.map(([key, name, act, pressed]) => element('b
   renderLab();
 }}, name));
 
-// Returns the present state of the server that the user clicked, even if an earlier moment is on
-// display. `id` is the server's number in the drawing. If the server has left the cluster, returns
-// the displayed state.
+// Returns the present state of the server drawn at position `id` (from 1), even if the drawing
+// shows the past. If the server has since left the cluster, returns the state that is drawn.
 function serverNow(id) {
   const shown = shownServers()[id - 1];
   return lab.servers.find(({key}) => key === shown.key) || shown;
@@ -424,8 +428,9 @@ function drawMoment([time, servers]) {
 
 function renderLab() {
   const {servers, tool, past} = lab, own = servers.find(({http}) => http?.endsWith(`:${location.port}`));
-  // The "live-why" panel shows what the server that hosts this page is waiting for. If that server
-  // is partitioned or in an old term, its answer is outdated, so we leave the panel empty.
+  // One panel shows what the server that hosts this page is waiting for, such as replies from
+  // followers. If that server is cut off or in an old term, its view is misleading, so the panel
+  // stays empty.
   const isAlone = own?.cut.length > 0 || own?.term < newestLeader()?.term;
   drawMoment(past || [Infinity, servers]);
   drawPast();

@@ -1,10 +1,11 @@
 // lesson.js - plays the lessons that show what each Raft rule is for.
 //
-// A lesson is a scenario that disables one rule (tests/scenarios/without-RULE.raft). It is shown in
-// steps, each with a caption. At any step, the user can turn the rule back on to compare.
+// A lesson is a captioned scenario in which one rule is disabled
+// (tests/scenarios/without-RULE.raft). At any point, the user can turn the rule back on to compare.
 
-// Raft rules fall into three categories, each with a heading and a definition to display. A
-// lesson's introduction begins with the category of its rule, such as "Safety:".
+// Each Raft rule is needed for safety, needed for liveness, or redundant. This table gives the
+// heading and definition to display for each kind. A lesson's first caption names its kind, as in
+// "Safety:".
 const RULE_KINDS = {
   Safety: ['Rules for safety', 'Safety means that nothing bad ever happens: no committed write is lost, and no client gets a wrong answer.'],
   Liveness: ['Rules for liveness', 'Liveness means that something good eventually happens: a leader is elected, and writes are committed and applied.'],

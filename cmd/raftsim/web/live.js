@@ -191,7 +191,8 @@ async function openPart(name) {
   }
   if (name !== 'play' && simulator) pause();
   if (part !== 'embed') part = name === 'play' ? '' : name;
-  // Put the selected tab in the URL. A newly started simulator updates the URL by itself.
+  // Put the selected tab in the URL. If this call has just started the simulator (`isNew`), that
+  // startup has already scheduled the URL update.
   if (simulator && !isNew) showLink();
 }
 

@@ -68,9 +68,9 @@ function referenceServers(servers) {
 // '' if there has been no membership change.
 function configNameOf({config, voters}, servers) {
   if (config || !voters) return config;
-  // The simulator has not supplied a name. That happens if it never saw a server in C_old,new: with
-  // a Raft rule disabled, a leader can move on to C_new at once. The C_old,new entry is still in
-  // the log, though, and tells us which servers form C_new.
+  // The simulator normally labels each server's configuration as C_old or C_new. It cannot if joint
+  // consensus ended too quickly to observe, as can happen with a Raft rule disabled. So work out
+  // the label here, from the C_old,new log entry, which lists the new voters.
   const joint = servers.flatMap(({log}) => log.slice(-LATEST)).find((entry) => entry[3]?.newVoters);
   if (!joint) return '';
   return voters === joint[3].newVoters ? 'C_new' : 'C_old';
@@ -113,8 +113,8 @@ function tallyOf({role, votes, peers, log}) {
 function majoritiesOf(servers) {
   return referenceServers(servers).filter(({learners}) => learners || isInTransition(servers)).map((server) => {
     const {id, role, voters, newVoters, learners, log} = server;
-    // Show no name while new servers are catching up. Otherwise the user could see "C_new", left
-    // over from the previous membership change, and think that this change is complete.
+    // Leave the configuration unlabeled while new servers are catching up. Its label could still be
+    // "C_new" from the previous membership change, which would make this change look complete.
     const name = learners && !newVoters ? '' : configNameOf(server, servers);
     return {id, role, name, voters, newVoters, learners, index: configIndexBefore({log}, log.length + 1), tally: tallyOf(server)};
   });

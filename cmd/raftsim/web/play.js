@@ -3,8 +3,12 @@
 
 let ring;
 const time = {isRunning: false, isFlow: false, isReplay: false, speed: 1, due: 0, timer: undefined};
-// The text that describes the current event. The field `now` is the headline, and the field
-// `before` is a smaller line that gives the background.
+// What the page says about the current event.
+// - `now` is the headline.
+// - `told` is the simulator's own description of the event, or ''.
+// - `before` is a smaller line about what happened just before.
+// - `rules` lists the Raft rules that the event evaluated.
+// - `place` is the event's position on the playback slider.
 const news = {now: '', told: '', before: '', rules: [], place: LAST};
 // Two durations for playback:
 // - BEAT_MS is the time between heartbeats at normal speed, in milliseconds.
@@ -13,9 +17,10 @@ const BEAT_MS = 2400, EVENT = 5;
 
 /* ---- Event descriptions -------------------------------------------------- */
 
-// Updates the text that describes the current event. The caller passes `flows` as true during
-// continuous playback. The old text then stays until something major happens, such as a commit, so
-// that the user has time to read it.
+// Updates the text that describes the current event.
+//
+// During continuous playback, the text would change too fast to read. Pass true as `flows` to keep
+// the old text until something major happens, such as a commit.
 function readNews(flows) {
   const ofLesson = lessonNews();
   if (ofLesson) {
@@ -31,8 +36,8 @@ function readNews(flows) {
   if (flows && isFlow && weight < 2 && !harm) return;
   const important = seen.says.filter(([of]) => of === weight).map(([, text]) => text);
   const isPlain = weight < 2 && (isFlow || /^(cut|heal)/.test(seen.event));
-  // The simulator describes an event in several sentences, and ranks them by importance. The
-  // headline has little room, so it gets only the last one or two of the top rank.
+  // `important` holds the most important sentences about this event, oldest first. The headline has
+  // room for only one or two, so take the newest.
   const told = isPlain ? '' : important.splice(isFlow ? -1 : -2).join(' ');
   const now = harm?.[0] || (whole.differs?.event === view.position && whole.differs.text) || told || captionOf(seen);
   const place = placeOf(view.position, ticks || undefined), isNext = place > news.place;
@@ -41,8 +46,8 @@ function readNews(flows) {
     now, told, place, rules: seen.rules});
 }
 
-// Lists the Raft rules that explain the current event. Rules whose condition was false come first.
-// Routine rules, such as choosing an election timeout, come last.
+// Lists the Raft rules that the servers evaluated in the current event. A rule whose condition was
+// false comes first, because it explains a refusal, such as a denied vote. Routine rules come last.
 function drawWhy(all) {
   const rank = (rule) => (rule.routine ? 2 : rule.taken);
   return [...all].sort((a, b) => rank(a) - rank(b)).map(({servers, place, values, taken, routine}) =>
@@ -132,8 +137,8 @@ function drawTime() {
   byId('next').disabled = isAtEnd();
   byId('undo').disabled = former.length === 0;
   const slider = byId('position');
-  // At the end of a scenario, playback keeps the cluster running by adding ticks. The slider just
-  // stays at its right end meanwhile, so it needs no update.
+  // Move the slider to the current position. The exception is when playback has run past the
+  // scenario's last command, and the slider is already at its right end.
   if (!isAtEnd() || slider.value !== slider.max || !time.isRunning) {
     Object.assign(slider, {max: placeOf(whole.end), value: placeOf(view.position, ticks || undefined)});
   }
@@ -275,8 +280,8 @@ function run() {
     pause();
   } else {
     if (lessonHere() && isAtEnd()) look(0);
-    // If the text in the editor (`story`) has an error, we play its last valid version (`played`).
-    // Playback may copy that version back into the editor, so save the user's text for Undo.
+    // The editor's text has an error if it differs from the scenario being played. Save that text
+    // for Undo, because playback overwrites the editor whenever it adds ticks to the scenario.
     if (story !== played) former.push([story, view.position, ticks]);
     Object.assign(time, {isRunning: true, due: 0, isReplay: view.position < whole.end});
     goOnIn(0);

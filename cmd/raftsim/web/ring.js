@@ -1,7 +1,7 @@
 // ring.js - draws a cluster, simulated or real, as a ring of servers with messages in flight. Text
 // from users is inserted as text, never as HTML.
 //
-// The comment on Ring.draw() describes the data to pass in.
+// The comments in Ring.draw() describe the data to pass in.
 
 // Messages move at 20 frames per second. Their animations are synchronized, so that one
 // repaint by the browser serves all of them.
@@ -80,24 +80,8 @@ class Ring {
     byId(id).append(element('svg', {viewBox: `0 0 ${RING.width} ${RING.height}`, role: 'group'}, ...this.layers));
   }
 
-  // Draws `cluster`, an object with the four fields below. Omit any value that is unknown.
-  //
-  // `servers` is a list of {id, name, role, term, timer, of, votes, voters}.
-  //   - `timer` is the number of ticks until the server's timeout.
-  //   - `of` is the timeout's full length, in ticks.
-  //   - Simulated servers also have `incomingSnapshot` and the fields from membershipOf().
-  //
-  // `links` is a list of {from, to, cut}.
-  //   - `cut` is true if the link drops messages, and false if it holds them back.
-  //
-  // `client` is {server, asked, told, isRead, value, isStale}.
-  //   - `asked` is the client's request, such as "x=1".
-  //   - `told` is the outcome so far: 'nothing', 'done', 'refused' or 'unknown'.
-  //
-  // `messages` is a list of {key, from, to, look, label, text, description, at, perTick}.
-  //   - `look` is the message's CSS class.
-  //   - `at` is its position, from 0 at the sender to 1 at the receiver.
-  //   - `perTick` is how much `at` grows in each tick.
+  // Draws `cluster`, which is {links, client, servers, messages}. Omit any value that is unknown.
+  // `ms` is how many milliseconds a simulated tick lasts on screen, or 0 for no animation.
   draw(cluster, ms = 0) {
     const [links, client, servers, messages] = this.layers;
     this.cluster = cluster;
@@ -111,11 +95,22 @@ class Ring {
       x: RING.width / 2 + RING.x * Math.sin((2 * Math.PI * i) / length),
       y: RING.height / 2 + 4 - RING.y * Math.cos((2 * Math.PI * i) / length)}]));
     const pairs = cluster.servers.flatMap((a) => cluster.servers.filter((b) => b !== a).map((b) => [a.id, b.id]));
+    // cluster.links lists the faulty links as {from, to, cut}. `cut` is true if the link loses
+    // messages, and false if it only delays them.
     keep(links, pairs, (pair) => pair, (pair) => this.makeLink(...pair), (link, pair) => this.drawLink(link, ...pair));
+    // The client is {server, asked, told, isRead, value, isStale}. `asked` is its request, such as
+    // "x=1". `told` is the outcome so far: 'nothing', 'done', 'refused' or 'unknown'.
     keep(client, cluster.client ? [cluster.client] : [], () => '', () => element('g', {}, element('line', {x1: 60, y1: 52}),
       element('text', {x: 4, y: 20}, 'client'), element('text', {x: 4, y: 42}), element('title')), (place, all) => this.drawClient(place, all));
+    // Each server is {id, name, role, term, timer, of, votes, voters}.
+    // - `timer` is the ticks left until its timeout, and `of` is the timeout's full length.
+    // - `voters` and `votes` are bit masks: the servers that may vote, and those that voted for it.
+    // Simulated servers also have `incomingSnapshot` and the fields from membershipOf().
     keep(servers, cluster.servers, ({id}) => id, (server) => this.makeServer(server),
       (place, server) => this.drawServer(place, server));
+    // Each message is {key, from, to, look, label, text, description, at, perTick}.
+    // - `key` identifies the message across redraws, and `look` is its CSS class.
+    // - `at` is its position, from 0 (sender) to 1 (receiver). It grows by `perTick` in each tick.
     keep(messages, cluster.messages, ({key}) => key, (message) => this.makeMessage(message),
       (place, message) => this.drawMessage(place, message, ms));
   }

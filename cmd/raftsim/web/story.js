@@ -131,8 +131,9 @@ function undo() {
 // that a reply arrives well before the next heartbeat.
 const usualDelay = () => Math.max(1, Math.round(view.heartbeat / 6));
 
-// Advances playback by one event, or by one tick within a command like `run 10 delay=2`. At the end
-// of the scenario, keeps the cluster running by adding more ticks to the scenario.
+// Advances playback by one step. A step is normally one scenario command, but `run 10 delay=2`
+// takes ten steps of one tick each. At the scenario's end, adds a tick so that the cluster keeps
+// running.
 function goOn() {
   const flow = flowHere();
   if (flow && (ticks < flow.ticks || (view.position === whole.end && ticks < MOST_TICKS))) {
@@ -154,15 +155,13 @@ function goOn() {
   }
 }
 
-// Returns true if playback should pass this event without stopping. Playback passes checks such as
-// `expect`, and in a guided lesson (lesson.js) it passes all events. However, it always stops at an
-// event that has a caption.
+// Returns true if playback should skip over this event. In a guided lesson, it skips every event
+// that has no caption. Elsewhere, it skips only uncaptioned assertions, such as `expect`.
 const isSilent = (event) => (whole.checks[event] || Boolean(lessonHere())) && !whole.told.some(([at, verb]) => at === event && verb === 'say');
 const isStop = () => view.position === 0 || view.position === whole.end || !isSilent(view.position);
 
-// Moves forwards or backwards by one event, for the step buttons. An event that runs
-// the cluster for many ticks is divided into smaller steps, of half a heartbeat
-// interval each.
+// Handles the forward and back buttons. Within a timed command such as `run 50 delay=2`, moves by
+// half a heartbeat interval. Anywhere else, moves by one command.
 function step(direction) {
   const flow = flowHere(), stride = Math.ceil(view.heartbeat / 2), next = ticks + direction * stride;
   if (flow && next > 0 && (direction < 0 || ticks < flow.ticks)) look(view.position, next);
@@ -191,10 +190,11 @@ function linkHere() {
 
 const decodeLink = (text) => { try { return decodeURIComponent(text); } catch { return undefined; } };
 
-// Parses the URL fragment, and returns the scenario's `text` and the position to show. For example,
-// #fig8@20.3 means 3 ticks (`count`) after the start of event 20 (`event`). Returns undefined if
-// the URL has no scenario.
+// Returns the scenario that the URL refers to and the position to show, as {text, event, count}.
+// Returns undefined if the URL has no scenario.
 function readLink() {
+  // The URL fragment has the form #SCENARIO@EVENT.TICKS, where TICKS counts from the start of that
+  // event. SCENARIO is either the name of a built-in scenario or a whole scenario's text.
   const [, text, event, count] = /^#?(.*?)(?:@(\d+)(?:\.(\d+))?)?$/.exec(location.hash.split('&')[0]);
   if (!text) return undefined;
   const known = scenarios.get(text), named = known || decodeLink(text);
@@ -215,8 +215,8 @@ function readLink() {
 // The URL fragment that we last put in the address bar. save() stores it in sessionStorage, along
 // with the playback position. A reload restores that position only if the URL still matches.
 let address = location.hash;
-// The previous value of `address`. A reload can race with our update of the address bar, and load
-// the previous URL. We therefore restore the playback position for either URL.
+// The URL fragment that the address bar showed before we last changed it. A reload just after the
+// change may still load this older URL, so it too must restore the saved playback position.
 let previousAddress = address;
 
 function showLink() {

@@ -214,14 +214,14 @@ static void put_ways(FILE *out, const struct timeline *timeline)
             event->state == NULL) {
             continue;
         }
-        /* Each item in the output is a JSON array that starts with a message
-         * number. Sending message 7 is printed as just [7]. Deliveries and role
-         * changes get more elements below. */
+        /* Start a JSON array for this event. Its first element is the number of
+         * the message involved, or 0 if there is none. For sending a message,
+         * that is the only element. */
         fprintf(out, "%s[%llu", separator, (ull)event->number);
         separator = ",";
         if (event->state != NULL) {
-            /* Print a role change as a JSON array, such as [0,2,"leader",5]
-             * when S2 leads term 5. The 0 means that no message is involved. */
+            /* For a role change, add the server's number, its new role and its
+             * term to the JSON array. */
             fprintf(out, ",%zu,\"%s\",%llu", event->server_index + 1,
                     server_state_role_text(event->state),
                     (ull)event->state->current_term);
@@ -268,10 +268,9 @@ static void put_lines(FILE *out, const struct timeline *timeline)
     fputc(']', out);
 }
 
-/* Prints a JSON list with one item for each time that a server gained or lost
- * leadership. For example, the item [4,10,2,3] means: during scenario command
- * 4, after 10 ticks, S2 became the leader of term 3. A term of 0 means that the
- * server lost leadership. */
+/* Prints a JSON list of the leadership changes. The item [4,10,2,3] means that
+ * 10 ticks into scenario command 4, S2 became the leader of term 3. A term of 0
+ * means that the server lost leadership. */
 static void put_leads(FILE *out, const struct recording *recording)
 {
     fputs(",\"led\":[", out);

@@ -14,9 +14,9 @@
 struct web_view {
     struct scenario *scenario; /* NULL until a scenario is played */
     struct timeline timeline;
-    /* True if the simulation has run for more ticks than the scenario says.
-     * This happens if we advance a scenario that does not end with a `run`
-     * command. web_view_play() must then start over. */
+    /* True if we have simulated extra ticks that the scenario does not record,
+     * because it had no final `run` command to add them to. web_view_play()
+     * must then start a new simulation instead of continuing this one. */
     bool is_ahead;
 };
 
@@ -29,12 +29,11 @@ size_t web_view_play(struct web_view *web_view, const char *text,
 /* Frees the view's scenario and its recording. */
 void web_view_close(struct web_view *web_view);
 
-/* Prints, as a JSON object, the servers, messages and links after event number
- * `position`, and the Raft rules that the event evaluated. Only the last
- * max_entries entries of each log are printed.
+/* Prints a JSON object that describes event number `position` and the cluster's
+ * state after it. Each log is limited to its last max_entries entries.
  *
- * Pass 0 as max_entries to get everything: whole logs, and the scenario's
- * title, line numbers and quiz questions. */
+ * A max_entries of 0 asks for a full dump instead. That has the whole logs, and
+ * adds the scenario's title, line numbers and quiz questions. */
 void web_view_print(FILE *out, struct web_view *web_view, size_t position,
                     size_t max_entries);
 
