@@ -20,10 +20,9 @@ enum {
     /* Size of the fixed part of the leader's reply: the header, the request's
      * outcome (1 byte) and the leader's last applied index (8 bytes). */
     ANSWER_BYTES = HEADER_BYTES + 9,
-    /* Header size for a request whose permissions and size the follower has
-     * already checked. The extra fields are a hash of the follower's settings
-     * (8 bytes) and the request type (1 byte). The leader trusts the check only
-     * if its own hash matches. */
+    /* Size of the longer header that raftd's requests use. It adds an 8-byte
+     * hash of the follower's access tokens and other request settings, and a
+     * 1-byte request type. */
     POLICY_HEADER_BYTES = HEADER_BYTES + 9,
     /* Size of an encoded struct apply_result: the state machine's result code
      * (4 bytes) and a log index (8 bytes). */
@@ -138,9 +137,9 @@ static void send_to_leader(struct server *server, struct forwarded_request *f,
     free(message);
 }
 
-/* Completes a request that is forwarded only once, such as one from raftd's
- * HTTP server. Reports `outcome` and any result from the leader. Retrying after
- * a failure is up to whoever submitted the request. */
+/* Completes a forwarded request with `outcome` and any result from the leader.
+ * A failed request is not resent, so use this only for clients that retry on
+ * their own. */
 static void end_attempt(struct server *server, struct forwarded_request *f,
                         enum request_outcome outcome)
 {
@@ -193,10 +192,10 @@ static void poll_attempt(struct server *server, struct forwarded_request *f,
         if (status->last_applied >= f->read_index) {
             end_attempt(server, f, REQUEST_DONE);
         } else if (now_ns >= f->retry_ns) {
-            /* The leader carried out the request, but our state machine is
-             * still behind the leader's. Fail a read, because it would be
-             * answered from our stale data. A write is committed, so it
-             * succeeds anyway. */
+            /* The leader reported success, but we did not catch up with its log
+             * in time. If the request is a read, fail it, because our data is
+             * stale. If it is a write, report success, because it is
+             * committed. */
             end_attempt(server, f,
                         is_read(f) ? REQUEST_NOT_LEADER : REQUEST_DONE);
         }
@@ -264,6 +263,8 @@ void forward_poll(struct server *server)
     for (struct forwarded_request *f = server->forwarded.oldest, *newer;
          f != NULL; f = newer) {
         newer = f->newer;
+        /* A nonzero `policy` means that the client retries on its own, so its
+         * request is sent only once. We resend other requests if necessary. */
         if (has_policy(f)) {
             poll_attempt(server, f, &status, now_ns);
         } else {
@@ -379,8 +380,9 @@ static void reply(void *self, const struct request_result *result)
     raft_node_status(asked->server->node, &status);
     message[0] = NOTE_ANSWER;
     put_u64(message + 1, asked->id);
-    /* Followers ignore a reply whose outcome is above REQUEST_STOPPING. Those
-     * outcomes all mean "no effect", so send REQUEST_BUSY in their place. */
+    /* The reply format supports enum request_outcome only up to
+     * REQUEST_STOPPING. The enum's later values all mean that the request had
+     * no effect, so send them as REQUEST_BUSY. */
     message[HEADER_BYTES] =
         (uint8_t)(result->outcome <= REQUEST_STOPPING ? result->outcome
                                                       : REQUEST_BUSY);
@@ -457,6 +459,9 @@ static void handle_request(struct server *server, raft_server_id from,
         return;
     }
     server->forwarded.serving_count++;
+    /* Only the follower has checked the client's access token and the request's
+     * size. Reject the request unless the follower's rules have the same hash
+     * (`policy`) as ours. */
     const enum request_outcome queued = params.policy == own_policy(server)
                                             ? request_submit(asked->request)
                                             : REQUEST_NOT_LEADER;

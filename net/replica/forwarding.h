@@ -24,12 +24,13 @@ struct forwarded_request {
     /* When to stop waiting for the leader, and either resend the request or
      * give up on it. */
     uint64_t retry_ns;
-    /* The leader's last applied index, from its reply; 0 until then. This
-     * follower applies the log up to here before answering, so that the client
-     * does not read stale data from it. */
+    /* The leader's last applied index; 0 until the leader's reply arrives. We
+     * apply our log up to this index before answering the client, so that the
+     * client sees no stale data. */
     raft_index read_index;
-    /* The result of applying the write on the leader. Only replies to raftd's
-     * requests use this format (docs/protocol.md, "Forwarded requests"). */
+    /* The result code and log index that the leader reported for a write. Only
+     * raftd uses this field. Other programs get the state machine's reply
+     * through request_set_reply(). */
     struct apply_result applied;
     struct forwarded_request *older, *newer;
 };
@@ -54,23 +55,18 @@ struct server;
 /* Takes ownership of a request and forwards it to the leader. Returns false if
  * that is impossible; the caller must then complete the request.
  *
- * Requests are sent in order, and resent after a leader change. A write that
- * may have taken effect is never resent.
- *
- * A caller that does its own retries sets request_params.policy
- * (request_queue.h). Its request is sent once, immediately, or fails. */
+ * Requests are sent in order. A write that may have taken effect is never
+ * resent. */
 bool forward_submit(struct server *server, struct request *request);
 /* Sends, retries, completes or times out the forwarded requests. Called once
  * per event loop iteration. */
 void forward_poll(struct server *server);
-/* Completes all forwarded requests at shutdown. The outcome of a write is:
+/* Completes all forwarded requests when the server shuts down. Pending reads
+ * fail. Each pending write gets one of these outcomes:
  *
  * - REQUEST_DONE if the leader has confirmed it.
  * - REQUEST_UNKNOWN if it was sent but not confirmed.
- * - REQUEST_STOPPING if it was never sent.
- *
- * A read always fails. Its outcome is REQUEST_UNKNOWN or REQUEST_STOPPING, and
- * the difference does not matter, because reads change nothing. */
+ * - REQUEST_STOPPING if it was never sent. */
 void forward_stop(struct server *server);
 /* Handles a forwarded request, or a reply to one, from another member. `bytes`
  * is borrowed for the duration of the call. */

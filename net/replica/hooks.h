@@ -52,10 +52,9 @@ struct server_hooks {
      * leader. The return value becomes request_result.result. */
     uint32_t (*renew_session)(void *self, uint64_t session, uint64_t now_ns);
 
-    /* Reports the HTTP address of a server that may belong to a clone of our
-     * cluster. A clone arises when one backup is restored twice. The hook
-     * should query that server, because only one of the two clusters may keep
-     * serving clients (membership/clones.h). */
+    /* Asks the program to fetch a peer's cluster status from this HTTP address.
+     * If that cluster was restored from the same backup as ours, the program
+     * must report it to clones_poll() (membership/clones.h). */
     void (*probe_clone)(const char *http_address);
 
     /* ---- The Raft node --------------------------------------------------- */

@@ -94,8 +94,8 @@ bool log_is_enabled(enum log_level level)
 static void put_bytes(struct log_line *line, const char *bytes, size_t count)
 {
     if (line->cut || line->used + count > sizeof(line->text) - CUT_BYTES) {
-        /* The bytes do not fit. Drop all of them rather than some, so that the
-         * line does not end in the middle of an escape sequence. */
+        /* The log line is full. Append nothing rather than a part, which could
+         * cut an escaped character such as \x1b in half. */
         line->cut = true;
         return;
     }

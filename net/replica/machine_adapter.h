@@ -11,8 +11,8 @@
 #include "net/replica/state_machine.h"
 #include "raft/replica/replica.h"
 
-/* The number of bytes that encoding adds to a write: a version, a timestamp and
- * a trailing NUL. */
+/* The extra bytes that a log entry stores with a client's command: a version (1
+ * byte) and a timestamp (8 bytes) before it, and a NUL after it. */
 enum { MACHINE_COMMAND_HEADER_BYTES = 10 };
 
 /* Encodes a program's write as the command of a Raft log entry, and returns the
@@ -21,9 +21,9 @@ enum { MACHINE_COMMAND_HEADER_BYTES = 10 };
 size_t machine_adapter_encode(uint8_t *command, uint64_t time_us,
                               const void *bytes, size_t byte_count);
 
-/* Returns true if this state machine can apply the entry. An entry that holds a
- * command must have the format of machine_adapter_encode(). Applying a command
- * in any other format exits the process. */
+/* Returns false if the entry holds a command that is not in the format of
+ * machine_adapter_encode(). Trying to apply such an entry would exit the
+ * process. */
 bool machine_adapter_can_apply(const struct raft_entry *entry);
 
 struct machine_adapter {

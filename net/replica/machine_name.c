@@ -54,9 +54,9 @@ bool machine_name_fits_directory(const char *name, const struct storage *s,
 int machine_name_record(const char *name, struct storage *s,
                         struct storage_error *error)
 {
-    /* Existing data may be labeled with the name of the state machine that
-     * wrote it. If this program has no name, keep that label. It stops other
-     * programs from using the data by mistake. */
+    /* If `name` is empty, do not let it overwrite the name stored with existing
+     * data. The stored name keeps other programs from using that data by
+     * mistake. */
     if (!is_set(name) && storage_identity(s)->cluster_id != 0) {
         return 0;
     }

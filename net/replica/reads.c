@@ -137,9 +137,9 @@ void reads_start(struct server *server, bool accepts_requests)
     while (accepts_requests && (count = add_batch(server, now_ns)) > 0) {
         batcher_start(&reads->batcher, count, now_ns);
         start_level(server, &reads->consistent, RAFT_READ_CONSISTENT);
-        /* In a single-server cluster, the reads that we just started have
-         * already finished. Reset the batching state, so that the next reads
-         * start at once instead of waiting for a larger batch (batcher.h). */
+        /* We delay reads only so that several can share a round of heartbeats.
+         * If no round is in flight, as in a single-server cluster, reset the
+         * batcher so that the next reads start at once. */
         if (reads->rounds == 0) {
             reads->batcher = (struct batcher){0};
         }
@@ -166,9 +166,8 @@ void reads_broadcast_commit(struct server *server)
     } else if (is_awaited || now - reads->idle_since_ns >= IDLE_BROADCAST_NS) {
         reads->idle_since_ns = 0;
         reads->broadcast_index = status.commit_index;
-        /* Submit a dummy read. Raft sends heartbeats to confirm our leadership
-         * for the read, and those carry the new commit index to the
-         * followers. */
+        /* Tell the followers the new commit index, which every heartbeat
+         * carries. To make Raft send heartbeats now, we submit a dummy read. */
         server_check_step(server, raft_node_read(server->node, ++reads->last_id,
                                                  RAFT_READ_CONSISTENT));
     }

@@ -43,10 +43,9 @@ struct reads {
     struct batcher batcher;
     /* The commit index that reads_broadcast_commit() last announced. */
     raft_index broadcast_index;
-    /* The time at which the leader's whole log became committed. If no new
-     * write follows soon, the leader sends heartbeats to announce the commit
-     * index to its followers. The value is 0 if no such announcement is
-     * pending. */
+    /* When the leader went idle with a commit index that it has not announced
+     * to its followers; 0 if there is nothing to announce. If it stays idle, it
+     * sends the index in a heartbeat. */
     uint64_t idle_since_ns;
 };
 

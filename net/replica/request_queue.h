@@ -131,15 +131,16 @@ struct request_member {
  * along with the command or the member list. */
 struct request_params {
     enum request_type type;
-    /* The deadline for starting this request; 0 for none. It also limits how
-     * long a follower waits after forwarding the request to the leader. A
-     * request without a deadline is never forwarded. */
+    /* The time after which the server may give up on this request; 0 for no
+     * deadline. A follower forwards only requests that have a deadline, because
+     * the leader might never reply. */
     uint64_t until_ns;
-    /* A hash of this server's access rules and size limits; 0 if none. The
-     * leader rejects a forwarded request if its own hash differs, because the
-     * follower may allow something that the leader forbids.
+    /* A hash of the access rules and size limits that this request has passed;
+     * 0 if none. The leader rejects a forwarded request if its own rules
+     * differ.
      *
-     * A caller that sets this field must do its own retries. */
+     * A nonzero value also turns off automatic resending. If forwarding fails,
+     * any retry is up to the caller. */
     uint64_t policy;
     const uint8_t *command; /* the state machine command of a write */
     size_t command_bytes;

@@ -72,9 +72,9 @@ void results_add(struct server *server, struct request *request,
                  enum request_outcome outcome,
                  const struct apply_result *applied)
 {
-    /* A write that a new leader overwrote had no effect, so it is safe to
-     * retry. We skip the retry for callers that do their own, which are those
-     * that set the `policy` field. */
+    /* If a new leader overwrote a write's log entry, we can safely send the
+     * write to that leader. But a nonzero `policy` means that the client
+     * retries on its own, so we just report the failure. */
     const bool repeats = outcome == REQUEST_SUPERSEDED &&
                          request_params_of(request)->policy == 0;
 
@@ -95,9 +95,9 @@ void results_add_forwarded(struct server *server, struct request *request,
                            const struct apply_result *applied)
 {
     if (request_params_of(request)->type == REQUEST_WRITE) {
-        /* Count a forwarded write as "not leader" on this follower, whatever
-         * its outcome. The leader counts the real outcome, and a sum over all
-         * servers should not include it twice. */
+        /* In this follower's metrics, "not leader" counts the writes that it
+         * passed on. The leader counts whether they succeeded, so counting that
+         * here too would double the cluster's totals. */
         server->status.counts.writes[REQUEST_NOT_LEADER]++;
     }
     buffer_result(server, request, outcome, applied);

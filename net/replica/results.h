@@ -48,9 +48,8 @@ struct server;
 void results_add(struct server *server, struct request *request,
                  enum request_outcome outcome,
                  const struct apply_result *applied);
-/* Buffers the result of a request that was forwarded to the leader, until
- * results_deliver() hands it to the client. Unlike results_add(), this never
- * retries a failed request. */
+/* Buffers the final result of a request that was forwarded to the leader. Use
+ * this instead of results_add(), which might forward a failed request again. */
 void results_add_forwarded(struct server *server, struct request *request,
                            enum request_outcome outcome,
                            const struct apply_result *applied);

@@ -197,12 +197,12 @@ int server_storage_exit_code(const struct storage_error *error);
  * the reason. */
 int server_open_directory(struct server *server);
 
-/* Records on disk that this server stays in its current cluster for good. Call
- * this before accepting the first write or adding a member. Exits the process
- * if the disk fails.
+/* Records on disk that this server stays in its cluster for good. Exits the
+ * process if the disk fails.
  *
- * Until this call, an operator can still add a newly created server to another
- * cluster, which erases its log (switch_cluster.c). */
+ * A server alone in a new cluster may otherwise erase its log to join another
+ * cluster (switch_cluster.c). So call this before accepting a write or adding a
+ * member. */
 void server_finalize_cluster_id(struct server *server);
 
 /* Checks the result of a raft_node_*() function, and returns true if it is

@@ -12,9 +12,9 @@
 /* Limits on the number of outstanding requests. */
 enum {
     MAX_WAITING = 4096,
-    /* The limit if options->waits_when_busy is set. Writes then queue up under
-     * overload, so we need room for every request that the followers can
-     * forward at once. */
+    /* The maximum number of outstanding requests, if an overloaded leader makes
+     * writes wait instead of rejecting them. It leaves room for every request
+     * that the followers can forward at once. */
     MAX_WAITING_WITH_BACKPRESSURE = RAFT_MAX_SLOTS * FORWARDED_MAX
 };
 

@@ -45,10 +45,10 @@ struct server_status {
     /* True if this server is alone in a cluster that holds no data, and so may
      * still abandon that cluster to join another. */
     bool may_switch_cluster;
-    /* Restoring one backup on two machines creates two rival clusters, and one
-     * that has accepted writes takes priority (membership/clones.h). This field
-     * says whether ours has: "written" or "unwritten". It is NULL unless the
-     * server is looking for rivals. */
+    /* Whether our cluster has accepted a write since it was restored from a
+     * backup: "written" or "unwritten". NULL unless this server is checking
+     * whether another machine restored the same backup
+     * (membership/clones.h). */
     const char *clone_rank;
     /* The leader's Raft address; "" if unknown. */
     char leader_raft[RAFT_MAX_ADDRESS_BYTES];

@@ -105,10 +105,9 @@ static enum request_outcome propose_batch(struct server *server,
     }
     if (storage_identity(server->storage)->is_provisional &&
         is_leader(server)) {
-        /* Make this new cluster permanent before its first write. Until now, an
-         * operator could have added this server to another cluster, which
-         * erases its log (membership/switch_cluster.c). That would lose the
-         * write. */
+        /* This is the cluster's first write. So far, this server was free to
+         * erase its log and join another cluster. That would now lose the
+         * write, so record on disk that the server must stay. */
         server_finalize_cluster_id(server);
     }
     error = raft_node_propose(server->node, batch->entries, batch->count,
@@ -234,9 +233,9 @@ void writes_poll(struct server *server, bool accepts_requests)
         return;
     }
     if (server->forwarded.count > 0 && is_leader(server)) {
-        /* We became the leader while writes were waiting to be forwarded. On a
-         * leader, forward_poll() requeues them locally. Do that first, so that
-         * they are proposed before newer writes. */
+        /* We have become the leader, but may still hold writes that we meant to
+         * forward. forward_poll() moves them to server->deferred, so that we
+         * propose them ahead of newer writes. */
         forward_poll(server);
     }
     struct request *first = server->deferred;

@@ -153,8 +153,9 @@ static const char *close_reason(const struct link *link, int result)
         return NULL;
     }
     if (SSL_session_reused(link->ssl)) {
-        /* The peer had the right key, so the connection failed for another
-         * reason. (OpenSSL calls a pre-shared key match a "reused session".) */
+        /* Despite its name, SSL_session_reused() means that the peer had the
+         * right pre-shared key. So report an ordinary disconnect, rather than a
+         * key mismatch. */
         return "connection closed by the peer";
     }
     /* Check whether we dialed a port that does not speak TLS, such as an HTTP

@@ -3,14 +3,9 @@
  * address_update.c - lets the leader update the configuration when members have
  * moved to new addresses.
  *
- * A member that has moved connects to the others and announces its new address
- * (net/dial.c). That fails between two members that have both moved, because
- * each knows only the other's old address. Both can still reach the leader. The
- * leader therefore writes their new addresses into the configuration, and
- * replicates it to them.
- *
- * All changed addresses go into one configuration entry, so two members can
- * even swap addresses. */
+ * Suppose that two followers move, while the leader stays put. Both can still
+ * connect to the leader, but they cannot find each other. The leader therefore
+ * replicates a configuration with their new addresses. */
 #include <string.h>
 
 #include "net/replica/membership/member_check.h"
@@ -29,9 +24,9 @@ static bool have_we_moved(const struct server *server,
     struct net_peer_stats peer;
 
     for (size_t i = 0; net_peer_at(server->net, i, &peer); i++) {
-        /* Comparing the two address strings is not enough, because a host name
-         * and an IP address can mean the same server. So also require that
-         * dialing the listed address did not reach this server. */
+        /* If dialing our configured address reaches our own server, we have not
+         * moved. The address may just be spelled differently, for example as a
+         * host name instead of an IP address. */
         if (strcmp(peer.address, self->address) == 0 &&
             peer.responder_id != self->id) {
             return !endpoint_equal(self->address, server->raft_advertise);
@@ -139,6 +134,8 @@ bool address_update_build(const struct server *server,
     return resolve_conflicts(config, wanted);
 }
 
+/* Proposes all changed addresses in one configuration entry, so that two
+ * members can even swap addresses. */
 static void propose_new_addresses(struct server *server,
                                   struct raft_change *wanted)
 {

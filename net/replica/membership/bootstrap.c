@@ -58,9 +58,9 @@ int bootstrap_alone(struct server *server)
 {
     struct raft_config config = {0};
 
-    /* Leave out this server's name. Future members will receive this log entry,
-     * and older releases cannot decode names. The name is filled in when an
-     * operator changes the membership, if all members support names. */
+    /* Leave this server's name out of the configuration. A server that joins
+     * later might run an older release, which cannot decode a configuration
+     * with names. */
     add_member(&config, storage_identity(server->storage)->server_id,
                server->raft_advertise);
     return create_cluster(server, &config, true);
@@ -131,6 +131,9 @@ void bootstrap_wait_reason(const struct server *server, char *reason,
                            size_t bytes)
 {
     const struct server_options *options = server->options;
+    /* The address that sorts first so far. We compare the addresses that
+     * servers announce, because --peers may be spelled differently on each
+     * server. */
     const char *first = server->raft_advertise;
     const char *missing = NULL, *bootstrapper = NULL, *older = NULL;
 
@@ -152,14 +155,14 @@ void bootstrap_wait_reason(const struct server *server, char *reason,
             return;
         } else if (net_protocol_version_of(server->net, hello->server_id) <
                    NET_BOOTSTRAP_VERSION) {
-            /* This peer runs an older version, which uses a different rule to
-             * choose the server that creates the cluster. Leave the creation to
-             * that peer, because otherwise both servers might create one. */
+            /* This peer runs an older version, which may create the cluster
+             * even when our rule picks us. So we must not create one, or there
+             * could be two clusters. */
             older = peer;
         } else if (strcmp(hello->raft_address, first) <= 0) {
-            /* Compare the addresses that the servers announce, because --peers
-             * may be ordered or spelled differently on each server. On a tie,
-             * both servers wait, so neither creates a cluster. */
+            /* The server whose address sorts first creates the cluster, so we
+             * wait for this peer. If its address equals ours, both of us wait,
+             * which is safer than creating two clusters. */
             first = hello->raft_address;
             bootstrapper = peer;
         }

@@ -260,9 +260,9 @@ void changes_poll(struct server *server)
 /* Saves the addresses in an "add members" request, as places to look for
  * unreachable members.
  *
- * This helps if all members restart at new addresses, and each asks to be added
- * again. No leader exists to add them, but the requests tell them where to find
- * each other. */
+ * Suppose that all members restart at new addresses. Each asks the servers in
+ * its --join flag to add it again. No leader exists to do so, but the request
+ * reveals the new address. */
 static void add_address_hints(struct server *server,
                               const struct request *request)
 {

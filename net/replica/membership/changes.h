@@ -53,9 +53,9 @@ struct changes {
      * configuration; 0 if any id will do. The change fails if the server
      * reports a different id. */
     raft_server_id expected_ids[RAFT_MAX_VOTERS];
-    /* True if the request names existing member i by its address. That server
-     * may have lost its data and restarted with a new id. The leader checks
-     * before starting the change, and then clears the flag. */
+    /* True while the leader has yet to check whether the server at member i's
+     * address still has that member's id. A server gets a new id if its disk is
+     * wiped. */
     bool maybe_replaced[RAFT_MAX_VOTERS];
     /* A new server may already be running as a single-server cluster. True once
      * the leader has asked all such servers to join our cluster instead. */

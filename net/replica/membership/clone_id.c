@@ -21,9 +21,9 @@ uint64_t clone_id_new(uint64_t family)
 {
     const uint64_t random = random_bits();
 
-    /* `family` may be the original cluster's id, so hash it. Otherwise the
-     * original would share the new id's top bits, and would look like a second
-     * restore of the same data. */
+    /* Clusters restored from the same data recognize each other by the top 16
+     * bits of their ids, which come from `family`. We hash `family` because it
+     * may be the original cluster's id, and the original must not match. */
     return random == 0
                ? 0
                : mix(family) >> (64 - FAMILY_BITS) << (64 - FAMILY_BITS) |

@@ -3,12 +3,12 @@
  * clone_id.h - ids for the clusters that --restore and --force-new-cluster
  * create.
  *
- * An operator may restore one backup twice by mistake, which creates two
- * clusters. Their ids get the same top 16 bits, so that the mistake can be
- * detected (clones.h).
+ * An id's top 16 bits are a hash of the restored data's origin. If an operator
+ * restores one backup twice, the two clusters can thus recognize each other
+ * (clones.h).
  *
- * The other bits are random, because the two ids must differ. If they were
- * equal, the clusters could overwrite each other's log entries. */
+ * The other bits are random. Clusters with equal ids would accept each other's
+ * Raft messages, and overwrite each other's log entries. */
 #ifndef NET_REPLICA_MEMBERSHIP_CLONE_ID_H
 #define NET_REPLICA_MEMBERSHIP_CLONE_ID_H
 

@@ -11,11 +11,15 @@
 #include "net/replica/membership/clone_id.h"
 #include "net/replica/server.h"
 
-/* If two servers restored the same backup and both served clients, their data
- * would diverge. So a restored server first asks the others what they restored.
- * It asks PROBE_ROUNDS times, in case one is still starting, but stops delaying
- * clients for the repeats after GRACE_MS. */
-enum { PROBE_ROUNDS = 2, GRACE_MS = 3000 };
+enum {
+    /* Before serving clients, a restored server asks the other servers whether
+     * they restored the same backup. It asks this many times, in case one of
+     * them is still starting. */
+    PROBE_ROUNDS = 2,
+    /* Client requests wait while a restored server checks for other restores of
+     * its backup. After this long, one completed check is enough. */
+    GRACE_MS = 3000
+};
 
 /* Recognizes a restored cluster by its huge log indexes. To avoid reusing the
  * old cluster's indexes, a restore takes the current time in microseconds as
@@ -155,14 +159,15 @@ bool clones_poll(struct server *server, bool may_probe,
     return true;
 }
 
-/* A restored server delays clients while it searches for other servers that
- * restored the same backup. */
+/* Returns true while client requests must stay queued, because we are still
+ * checking whether another server restored the same backup as we did. */
 bool clones_in_grace_period(const struct server *server)
 {
     const struct clones *const clones = &server->clones;
 
-    /* Always finish the first round of the search. Wait for the remaining
-     * rounds only until GRACE_MS has passed. */
+    /* probe_count is how many times we have asked all the other servers.
+     * Clients always wait until we have asked once. They wait for the repeats
+     * only during the first GRACE_MS. */
     return clones->began_ns != 0 &&
            (clones->probe_count == 0 ||
             (clones->probe_count < PROBE_ROUNDS &&
@@ -174,6 +179,9 @@ bool clones_must_yield(const struct server *server, char *reason, size_t bytes)
     const struct clones *const clones = &server->clones;
     const char *const rejection = server->join.rejection_reason;
 
+    /* Suppose that another restore of our backup was chosen to serve clients.
+     * If we have accepted no writes, we join it. Otherwise the operator must
+     * choose, because diverged logs cannot be merged. */
     if (has_conflicting_writes(server)) {
         snprintf(reason, bytes,
                  "%.90s has a cluster made of the same data, and only one may "

@@ -20,33 +20,30 @@
 struct net_hello;
 struct server;
 
-/* Restoring one backup on two machines creates two clusters, called clones.
- * Only the clone with the higher rank may serve clients. Ranks are listed from
- * lowest to highest; on a tie, the smaller cluster id wins.
- *
- * A loser that has accepted no writes joins the winner. Any other loser rejects
- * all requests, because diverged logs cannot be merged. */
+/* If one backup was restored as several clusters, only one may serve clients.
+ * The cluster with the highest value of this enum is chosen. On a tie, the
+ * smaller cluster id wins. */
 enum clone_rank {
-    /* No client has written to this cluster since it was restored from a
-     * backup. Discarding the cluster would lose nothing. */
+    /* The cluster has accepted no write since it was restored from a backup. It
+     * can give way to another restore of that backup without losing data. */
     CLONE_UNWRITTEN,
     /* Clients have written to this cluster since it was restored from a backup.
      * Discarding the cluster would lose those writes. */
     CLONE_WRITTEN,
-    /* This cluster has several members, or has no other servers to ask. It
-     * never checks whether its backup was also restored elsewhere, so it always
-     * keeps serving clients. */
+    /* The highest rank, for a restored cluster that will never give way,
+     * because it is not looking for duplicates of itself. Only single-server
+     * clusters started with --join or --peers look for duplicates. */
     CLONE_ESTABLISHED
 };
 
 /* Describes one cluster that was restored from a backup. */
 struct cluster_clone {
-    /* 0 if no cluster was found. */
+    /* The id of the restored cluster; 0 if this struct describes no cluster. */
     uint64_t cluster_id;
     enum clone_rank rank;
     char http[ADDRESS_BYTES];
-    /* The address at which one member of this cluster accepts Raft
-     * connections. */
+    /* The Raft address of the first server in the restored cluster's member
+     * list. */
     char raft[RAFT_MAX_ADDRESS_BYTES];
 };
 
@@ -57,12 +54,13 @@ struct clones {
     /* How many times we have asked all known servers whether they restored the
      * same backup as we did. */
     unsigned probe_count;
-    /* Another cluster that was restored from the same backup as ours. If we
-     * found several, this is the one that ranks first (enum clone_rank). */
+    /* Another cluster restored from the same backup as ours. If there are
+     * several, this is the one with the best claim to keep serving clients (see
+     * clone_outranks()). */
     struct cluster_clone first;
-    /* When we find another cluster restored from our backup, we connect to it
-     * so that it notices us too. This is that cluster's id, kept so that we
-     * connect only once. */
+    /* If another cluster was restored from the same backup as ours, we connect
+     * to it so that it notices us. Its id is saved here, so that we connect
+     * only once. */
     uint64_t notified_cluster;
     /* True if this server must reject client requests. One backup was restored
      * as two clusters, and the other cluster was chosen to serve. */
@@ -74,42 +72,42 @@ struct clones {
  * --force-new-cluster. */
 bool clones_is_restored(const struct server *server);
 
-/* Decides whether this server must stop serving because its backup was also
- * restored elsewhere. The caller searches for such clusters, and reports here
- * in each event loop iteration. Returns true if the caller should keep
- * searching.
+/* Reports on the caller's search for clones: other clusters restored from the
+ * same backup as ours. Sets server->clones.must_yield if a clone should serve
+ * clients instead of us.
  *
- * - `may_probe`: false if the caller's search thread has ended or failed to
- *   start.
- * - `first`: the highest-ranked cluster found (enum clone_rank).
- * - `probe_count`: how many times the caller has asked all known servers. */
-bool clones_poll(struct server *server, bool may_probe,
-                 const struct cluster_clone *first, unsigned probe_count);
+ * Call this in each event loop iteration. Returns true if the search should
+ * continue. */
+bool clones_poll(struct server *server,
+                 /* False if the caller can no longer search for clones. */
+                 bool may_probe,
+                 /* The clone that clone_outranks() prefers among those found;
+                  * its cluster_id is 0 if none was found. */
+                 const struct cluster_clone *first,
+                 /* How many times the caller has asked all known servers. */
+                 unsigned probe_count);
 
-/* Returns "written" if our cluster has accepted a write since it was restored
- * from a backup, or else "unwritten". If the backup was restored twice, a
- * "written" cluster is preferred, so that its writes survive.
- *
- * Returns NULL unless we are checking for such a second restore. */
+/* Returns "written" or "unwritten", to tell other servers whether our cluster
+ * has accepted a write since it was restored from a backup. Returns NULL if we
+ * are not looking for other restores of that backup. */
 const char *clones_rank_text(const struct server *server);
 
-/* Returns true if this server is halfway through moving to another cluster, for
- * example after a restart. It has erased its old log, but has not received the
- * new cluster's configuration. */
+/* Returns true if this server has erased its own cluster in order to join
+ * another, but has no configuration yet. A crash in the middle of that move
+ * leaves a server in this state (switch_cluster.c). */
 bool clones_switch_interrupted(const struct server *server);
 
-/* Sets clones->must_yield if our cluster (`self`) must stop serving clients.
- * `first` is the highest-ranked other cluster restored from the same backup. If
- * both kept serving, their data would diverge. */
+/* Compares two clusters restored from the same backup: ours (`self`) and
+ * another (`first`). If clone_outranks() prefers the other, sets
+ * clones->must_yield, so that we stop serving clients. */
 void clones_decide(struct clones *clones, const struct cluster_clone *self,
                    const struct cluster_clone *first);
 
-/* Returns true if we should contact a newly connected peer over HTTP. There are
- * two reasons to do so:
- * - Its cluster id suggests that it restored the same backup as we did
- *   (clone_id.h). Only one of us may then serve clients.
- * - We were interrupted while joining its cluster, and may have to ask
- *   again. */
+/* Returns true if we need a newly connected peer's HTTP address, for one of two
+ * purposes:
+ * - To check whether it restored the same backup as we did.
+ * - To repeat our request to join its cluster, if a restart interrupted the
+ *   join. */
 bool clones_should_probe(const struct server *server,
                          const struct net_hello *hello);
 

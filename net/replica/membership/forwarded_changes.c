@@ -159,9 +159,10 @@ static void finish_change(struct server *server,
 {
     const enum request_outcome outcome = bytes[REPLY_OUTCOME_AT];
     const struct request_params *params = request_params_of(change->request);
-    /* After the leader reports success, we normally wait until we have applied
-     * the new configuration. Skip that wait if the change removes this server,
-     * because the leader might stop sending us entries first. */
+    /* A follower normally answers its client only after applying the new
+     * configuration. But a follower that is being removed may never receive
+     * that configuration, so it answers as soon as the leader reports
+     * success. */
     const bool removes_self = params->change == REQUEST_MEMBERS_REMOVE &&
                               params->members[0].id == server->status.raft.id;
 

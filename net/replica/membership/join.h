@@ -26,12 +26,12 @@ struct self_bootstrap {
     /* The last peer that connected to our address expecting a different server
      * id. Kept so that error messages can name that peer. */
     struct net_hello expected_by;
-    /* The last time that a peer connected to us while expecting a different
-     * server id; 0 if that has never happened. */
+    /* The last time that a peer connected to our address, but asked for a
+     * server id other than ours; 0 if never. */
     uint64_t expected_ns;
-    /* After creating a cluster, this server makes clients wait until this time.
-     * That gives it time to learn whether it should have rejoined an existing
-     * cluster instead. */
+    /* After we create a cluster, client requests wait until this time. We may
+     * have lost our disk and forgotten an earlier cluster. The wait lets its
+     * members connect to us and reveal the mistake. */
     uint64_t grace_until_ns;
     bool warned;
 };
@@ -67,9 +67,9 @@ struct join {
      * yet; "" if none was logged. */
     char waiting_for[256];
     struct self_bootstrap self_bootstrap;
-    /* True while this server is asking an existing cluster to add it as a
-     * member. The application that embeds the server sends that request, and
-     * sets this flag. */
+    /* True while the application (such as raftd) is asking an existing cluster
+     * to add this server. The application sets this flag, which affects only
+     * status messages. */
     bool is_requesting;
     /* Why this server's last request to join a cluster failed, for example
      * because the cluster was unreachable. It is "" if no request has failed,
@@ -120,11 +120,10 @@ void bootstrap_wait_reason(const struct server *server, char *reason,
                            size_t bytes);
 
 /* Checks that all initial servers run the same application with the same
- * --peers list. Servers with different lists could create two clusters.
+ * --peers list. Different lists could produce two clusters.
  *
- * Call bootstrap_wait_reason() first, with the same `reason` buffer. If the
- * buffer is still "" after both calls, this server may create the cluster.
- * Otherwise it says why the server must wait. */
+ * If the check has not passed yet, `reason` says why. Otherwise `reason` is
+ * left unchanged, so initialize it with bootstrap_wait_reason(). */
 void bootstrap_check_peers(struct server *server, char *reason, size_t bytes);
 
 /* Returns true if the sender of `hello` is one of the servers listed in
@@ -151,15 +150,18 @@ bool self_bootstrap_is_empty(const struct server *server);
 void self_bootstrap_on_expected(struct server *server,
                                 const struct net_hello *by);
 
-/* Returns true for about a second after this server creates a new cluster.
- * Clients must wait during that time. The server may yet learn that it belongs
- * to an older cluster, which it forgot when it lost its disk. */
+/* Returns true while client requests must wait, for about a second after this
+ * server creates a cluster.
+ *
+ * The server may have lost its disk, and so forgotten its real cluster. That
+ * cluster's members dial it every second, which reveals the mistake. */
 bool self_bootstrap_in_grace_period(struct server *server);
 
-/* Returns true if this server seems to have lost its disk, and created a new
- * cluster instead of rejoining its old one. It must then reject requests, or
- * clients would see an empty store. Writes advice for the operator into the
- * `reason` buffer. */
+/* Returns true if this server must reject requests, and then writes advice for
+ * the operator to `reason`.
+ *
+ * This happens when a server loses its disk and mistakenly creates a new
+ * cluster. Serving from that cluster would show clients an empty store. */
 bool self_bootstrap_must_yield(const struct server *server, char *reason,
                                size_t bytes);
 

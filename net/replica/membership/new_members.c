@@ -23,8 +23,9 @@ enum {
     /* We always give a new server at least this long to answer our connection,
      * even if the client's request is about to time out. */
     MIN_DIAL_MS = 200,
-    /* A member whose disk was wiped comes back with a new id, so we connect to
-     * it afresh, as a new server. We give it at least this long to answer. */
+    /* If a member comes back with a new id after a disk wipe, we must reconnect
+     * to it. We may notice just before our deadline, so we extend the deadline
+     * to leave this much time. */
     REPLACEMENT_MS = 1000
 };
 
@@ -205,11 +206,8 @@ static void drop(struct changes *c, size_t i)
             following * sizeof c->maybe_replaced[0]);
 }
 
-/* Handles a request that adds server `id` a second time, under another address.
- * Drops the second entry, wanted.members[i].
- *
- * The server normally keeps its first address. It takes the second address if
- * the first is unreachable, or if the server is known to have moved. */
+/* Handles two addresses in the requested member list that turn out to lead to
+ * the same server, `id`. Removes the duplicate entry, wanted.members[i]. */
 static void merge_duplicate(struct server *server, size_t i, raft_server_id id)
 {
     struct changes *c = &server->changes;
@@ -218,6 +216,8 @@ static void merge_duplicate(struct server *server, size_t i, raft_server_id id)
     for (size_t j = 0; j < c->wanted.member_count; j++) {
         struct raft_member *member = &c->wanted.members[j];
 
+        /* If the remaining entry's address is unreachable or outdated, use the
+         * duplicate entry's address instead. */
         if (member->id == id && peer_at(server, member->address, &peer) &&
             (!peer.open || peer.moved_to[0] != '\0')) {
             memcpy(member->address, c->wanted.members[i].address,
@@ -364,9 +364,9 @@ static void ask_to_switch(struct server *server)
 {
     struct changes *c = &server->changes;
 
-    /* Make our own cluster permanent first. If it is new and still empty, we
-     * could otherwise be invited into another cluster too (switch_cluster.c).
-     * The servers that join us would then have no leader. */
+    /* A server alone in an empty cluster may abandon it to join another
+     * (switch_cluster.c). Give up that option first. If we left, the servers
+     * that are joining us would lose their leader. */
     server_finalize_cluster_id(server);
     c->switch_requested = true;
     c->new_members_deadline_ns = net_clock_ns() + SWITCH_S * NS_PER_S;

@@ -147,9 +147,9 @@ void not_ready_leaderless_reason(const struct server *server, char *reason,
                           reason, bytes);
     } else if (voters.yes >= voters.majority &&
                (status.writes_vote || status.role == RAFT_CANDIDATE)) {
-        /* An election is in progress and a majority is connected, yet there is
-         * no leader. The likely cause is a slow disk, because each server must
-         * store its vote before it replies. */
+        /* A majority is connected, so the election in progress should end
+         * quickly. If it drags on, the likely cause is a slow disk: each server
+         * must store its vote before replying. */
         snprintf(reason, bytes,
                  "no leader is known yet: %zu of %zu members up; the election "
                  "is waiting for %s to save a vote",

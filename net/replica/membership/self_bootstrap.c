@@ -11,14 +11,13 @@
 #include "net/replica/server.h"
 
 enum {
-    /* How long clients must wait after this server creates a cluster. If the
-     * server used to belong to another cluster, that cluster's members try to
-     * connect every second. We wait to hear from them before accepting any
-     * write. */
+    /* How long client requests wait after this server creates a cluster. We may
+     * have lost our disk and forgotten an earlier cluster. Its members dial us
+     * every second, so this is long enough to find out. */
     GRACE_MS = 1100,
-    /* If another cluster looks for one of its members at our address, we are
-     * probably that member and have lost our disk. We reject clients for this
-     * long after each such attempt. */
+    /* How long we reject clients after another cluster dials our address and
+     * asks for a different server id. That id was probably ours, until we lost
+     * our disk and generated a new one. */
     EXPECTED_FOR_MS = 5000
 };
 
@@ -48,9 +47,9 @@ bool self_bootstrap_must_yield(const struct server *server, char *reason,
     const struct self_bootstrap *self_bootstrap = &server->join.self_bootstrap;
     const char *const join = server->options->join;
 
-    /* Reject clients only if we seem to have lost our disk. There are two
-     * signs, and we need both: we hold no data, and another cluster recently
-     * looked for one of its members at our address. */
+    /* A server that loses its disk restarts with no data and a new id, while
+     * its old cluster keeps dialing it under the old id. Reject clients only if
+     * we see both signs. */
     if (!self_bootstrap_is_empty(server) || self_bootstrap->expected_ns == 0 ||
         net_clock_ns() - self_bootstrap->expected_ns >
             EXPECTED_FOR_MS * NS_PER_MS) {

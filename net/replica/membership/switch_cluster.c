@@ -52,8 +52,8 @@ static int discard_old_cluster(struct server *server, uint64_t into)
 {
     struct storage_error error;
 
-    /* Only a server that has never proposed a write may leave its cluster, so
-     * no write can be pending. */
+    /* No write can be pending, because a server refuses to switch to another
+     * cluster once it has proposed a write. */
     raft_assert(server->pending.count == 0);
     reads_complete_all(server, REQUEST_NOT_LEADER);
     writes_complete_all(server, REQUEST_NOT_LEADER);

@@ -41,12 +41,11 @@ raft_index recovered_state_read(const struct raft_start *start,
 bool recovered_state_is_sole_voter(
     const struct recovered_state *recovered_state);
 
-/* After a cluster loses its majority, one surviving server must carry on alone.
- * Returns true if its data directory must be rewritten first, for any of these
- * reasons:
- * - The server is not the only voter.
+/* Returns true if this data directory must be rewritten before its server can
+ * run as a cluster of one. That is the case if any of these holds:
+ * - The configuration does not let the server elect itself alone.
  * - Some of the data is corrupt.
- * - An earlier recovery was interrupted. */
+ * - An earlier rewrite was interrupted. */
 bool recovered_state_needs_recovery(
     const struct recovered_state *recovered_state);
 

@@ -10,12 +10,12 @@
 
 #include "net/replica/recovery/recovery.h"
 
-/* Chooses the first log index for a cluster that is rebuilt from old data, and
- * stores it in *index. The index is the number of microseconds since 1970,
- * which is far more than any log has entries.
+/* Sets *index to the first log index of a recovered cluster: the current time
+ * in microseconds. Clients may remember the old cluster's indexes, so the new
+ * ones must be higher.
  *
- * Returns 0, or -1 with *error set if the clock is so far behind that the index
- * does not exceed `last`, the old log's last index. */
+ * Returns 0, or -1 with *error set if the time does not exceed `last`, the old
+ * log's last index. */
 int seed_snapshot_choose_index(raft_index last, raft_index *index,
                                struct storage_error *error);
 

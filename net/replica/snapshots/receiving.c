@@ -20,13 +20,11 @@ static bool can_queue_chunk(const struct server *server)
            MAX_QUEUED_BYTES;
 }
 
-/* Stops the leader from sending the rest of a snapshot that we have failed to
- * store. Returns *rest: a copy of `message` that claims to hold all the
- * remaining bytes.
+/* Makes the leader stop sending a snapshot that we have failed to store, by
+ * pretending that the transfer is complete. Copies `message` to *rest,
+ * stretches the copy's length to the end of the file, and returns `rest`.
  *
- * Raft then replies "all bytes received", but not "installed", so the leader
- * just waits. The copy is never stored. After a delay, snapshots_retry_poll()
- * restarts the transfer. */
+ * Raft acknowledges the fake chunk, but nothing is stored or installed. */
 static const struct raft_message *
 claim_remaining_bytes(const struct raft_message *message,
                       struct raft_message *rest)
@@ -55,6 +53,8 @@ snapshots_filter_chunk(const struct server *server,
     if (!can_queue_chunk(server)) {
         return NULL;
     }
+    /* If we have failed to store this snapshot, cut its transfer short.
+     * snapshots_retry_poll() restarts the transfer after a delay. */
     return chunk->offset < chunk->file_bytes &&
                    snapshot_retry_waits_for(&server->snapshots.retry, &id)
                ? claim_remaining_bytes(message, rest)
@@ -68,16 +68,16 @@ void snapshots_store(void *self, const struct raft_install_snapshot *chunk)
     const struct snapshot_id id = snapshot_id_of_chunk(chunk);
 
     if (snapshot_retry_waits_for(&s->retry, &id)) {
-        /* Storing this snapshot has already failed, so discard the chunk. Do
-         * not read its data. To cut the failed transfer short,
-         * claim_remaining_bytes() may have set byte_count far beyond the end of
-         * the buffer. */
+        /* We have already failed to store this snapshot, so discard the chunk.
+         * Do not read its data: the chunk may be a fake from
+         * claim_remaining_bytes(), whose byte_count exceeds its buffer. */
         return;
     }
     if (chunk->offset == 0) {
         s->receiving = id;
-        /* The leader is sending a snapshot from the beginning. Cancel any
-         * pending retry of an earlier, failed transfer. */
+        /* If we failed to store an earlier snapshot, we may be waiting to ask
+         * the leader for it again. Cancel that wait, because a new transfer has
+         * begun. */
         s->retry.waits = false;
     }
     s->receiving_from = chunk->leader_id;
@@ -144,9 +144,9 @@ void snapshots_on_stored(struct server *server,
 {
     struct snapshots *s = &server->snapshots;
 
-    /* The leader's snapshot is now on disk, so forget earlier failures. But
-     * keep a retry that is still scheduled. It belongs to a newer snapshot,
-     * which began to arrive while this one was being written. */
+    /* This snapshot is safely on disk, so forget earlier failures to store one.
+     * The exception is a later transfer that failed meanwhile: we must still
+     * ask the leader to repeat that transfer. */
     if (!s->retry.waits) {
         s->retry = (struct snapshot_retry){0};
     }

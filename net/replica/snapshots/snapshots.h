@@ -35,9 +35,9 @@ struct snapshots_peer {
     struct snapshot_id of;
     /* True once the follower has acknowledged every byte of the snapshot. */
     bool has_all;
-    /* If the follower needs the same snapshot again, the leader logs a warning
-     * and checks its snapshot file for corruption. This timer limits how often
-     * the leader does so. */
+    /* If a follower receives a whole snapshot and then asks for it again, our
+     * file may be corrupt. We then log a warning and verify the file. This
+     * backoff limits how often. */
     struct snapshot_retry again;
 };
 
@@ -123,13 +123,11 @@ uint64_t snapshots_wal_bytes_written(const struct server *server);
 
 /* ---- receiving.c -------------------------------------------------------- */
 
-/* Checks an incoming InstallSnapshot message, and returns what to pass to Raft:
+/* Returns the message to pass to Raft for an incoming snapshot chunk:
  * - Normally, `message` itself.
- * - NULL if too many chunks are waiting to be written to disk. The leader will
- *   resend this chunk.
- * - `rest`, if storing this snapshot has already failed. It is filled in as a
- *   dummy last chunk, so that the leader stops sending. The dummy is
- *   acknowledged but never stored. */
+ * - NULL if our disk is too far behind. The leader will resend the chunk.
+ * - A fake last chunk, written to *rest, if we have failed to store this
+ *   snapshot. Raft acknowledges it, so the leader stops sending. */
 const struct raft_message *
 snapshots_filter_chunk(const struct server *server,
                        const struct raft_message *message,

@@ -10,11 +10,9 @@
 
 #include "net/replica/server.h"
 
-/* Records the leader's commit index. A starting server is ready for clients
- * once it has applied the log up to that index.
- *
- * Our own commitIndex would not do: it stops at the end of our log, which may
- * be far behind the leader's (Fig2:AE.5). */
+/* Records the leader's commit index, which a starting server must reach before
+ * it reports itself ready. Our own commitIndex may be far lower, because Figure
+ * 2 caps it at our last new entry (Fig2:AE.5). */
 void status_on_append_entries(struct server *server,
                               const struct raft_message *message)
 {
@@ -98,9 +96,9 @@ static bool may_be_missing_data(const struct server *server)
              join_must_yield(server, reason, sizeof reason)));
 }
 
-/* Returns false if the member names and addresses in server->status need
- * refreshing. The caller must then refresh them, because each change is
- * reported only once. */
+/* Returns true if the member names and addresses in server->status are up to
+ * date. Also marks them as up to date, so the caller must refresh them if the
+ * result is false. */
 static bool are_names_current(struct server *server)
 {
     struct last_reported *last_reported = &server->last_reported;

@@ -43,12 +43,11 @@ struct last_reported {
  * AppendEntries. */
 void status_on_append_entries(struct server *server,
                               const struct raft_message *message);
-/* Returns the end of the leader's lease, or 0 if there is no lease. Until that
- * time, other threads may read the state machine without asking Raft.
+/* Returns the end of the leader's lease, or 0 if there is none. Until then,
+ * other threads may read the state machine without asking Raft.
  *
- * Also returns 0 if `may_switch_cluster` is true. The server could then still
- * be moved to another cluster, which would erase the state that those threads
- * read. */
+ * Pass true for `may_switch_cluster` if this server might erase its state to
+ * join another cluster. It then gets no lease. */
 uint64_t status_lease_until_ns(const struct server *server,
                                bool may_switch_cluster);
 /* Brings server.status up to date. */
