@@ -165,10 +165,9 @@ static bool has_lost(const struct checker *checker, const struct raft *leader,
            !sim_disk_has(disk, index, checker_term_at(checker, leader, index));
 }
 
-/* Checks each change that a leader makes to a follower's match_index. If
- * match_index rises, the follower must have those entries on disk. It must not
- * fall, unless a faulty disk has lost entries that the follower had
- * acknowledged. */
+/* Checks that a leader's match_index for each follower is justified. An
+ * increase requires the entries to be on the follower's disk. A decrease is
+ * allowed only if that disk has lost entries. */
 static void check_progress(struct checker *checker,
                            struct checked_server *server,
                            const struct checked_server *previous,
@@ -247,9 +246,9 @@ void checker_step(struct checker *checker, size_t server_index,
     if (current.commit_index > previous.commit_index) {
         checker_see_commit(checker, server_index, core, previous.commit_index);
     }
-    /* Keep this update after checker_see_commit(), which needs the old
-     * configuration. A leader can commit entries with a majority of the old
-     * members, and switch to a new configuration in the same step. */
+    /* Record a new configuration only after checking the commits above. A
+     * leader can commit entries and then switch configuration in one step.
+     * Those entries needed a majority of the old members. */
     if (out->config_changed) {
         server->config = *raft_config_of(core);
     }

@@ -6,33 +6,29 @@
  * history. It examines only what a step changed, so long logs do not slow it
  * down. A checker is not thread-safe.
  *
- * Error messages name a property by the tag in the left column. For example,
- * "Fig3:ES" stands for Election Safety in Figure 3 of the paper.
+ * Each property has a short tag, shown here in parentheses. Error messages
+ * begin with the tag.
  *
  * The five properties of Figure 3:
- *   Fig3:ES    Election Safety: at most one leader per term.
- *   Fig3:LAO   Leader Append-Only: a leader never deletes its own entries.
- *   Fig3:LM    Log Matching: logs that have an entry with the same index and
- *              term are identical up to that entry.
- *   Fig3:LC    Leader Completeness: an entry committed in term T is in the log
- *              of every leader of a later term.
- *   Fig3:SMS   State Machine Safety: all servers apply the same entries, once
- *              each and in order.
+ * - Election Safety (Fig3:ES).
+ * - Leader Append-Only (Fig3:LAO).
+ * - Log Matching (Fig3:LM).
+ * - Leader Completeness (Fig3:LC).
+ * - State Machine Safety (Fig3:SMS). Each entry is applied once, in order.
  *
- * Durability (Figure 2):
- *   Fig2:PS    A message is sent only after the state it depends on is durable.
- *   Fig2:LDR   A leader's match_index and commit_index count only entries that
- *              really are on the servers' disks.
+ * Other properties:
+ * - A server saves its state before sending a message that depends on that
+ *   state (Fig2:PS).
+ * - A leader counts an entry as replicated only if it is on disk (Fig2:LDR).
+ * - A server uses the latest configuration in its log (Sec6:MB.1).
+ * - Reads are linearizable (Sec8).
+ * - Terms, commit_index and last_applied never decrease.
  *
- * Membership, snapshots and reads (sections 6 to 8):
- *   Sec6:MB.1  A server uses the latest configuration in its log.
- *   Sec7       A snapshot covers only committed entries, and holds the
- *              configuration as of its last entry. It covers at least as many
- *              entries as the server's previous snapshot. A server that
- *              installs it gets the same state as the server that took it.
- *   Sec8       Reads are linearizable.
- *
- * In addition, terms, commit_index and last_applied must never decrease. */
+ * Properties of snapshots (Sec7):
+ * - A snapshot covers only committed entries.
+ * - It covers at least as many entries as the server's previous snapshot.
+ * - It holds the configuration as of its last entry.
+ * - Installing it gives the same state as on the server that took it. */
 #ifndef RAFTSIM_CHECKER_H
 #define RAFTSIM_CHECKER_H
 
@@ -49,13 +45,11 @@ struct checker *checker_create(void);
 /* Frees the checker. Does nothing if `checker` is NULL. */
 void checker_destroy(struct checker *checker);
 
-/* Limits which safety violations the checker reports.
+/* Reports only the safety properties whose names start with the string
+ * `properties`. For example, "Fig3:" selects those of Figure 3. The default,
+ * "", selects all. The string must outlive the checker.
  *
- * `properties` is a prefix of the tags to report: "Fig3:" selects the
- * properties of Figure 3, and the default, "", selects all. The string must
- * outlive the checker.
- *
- * `allow_votes` turns off the check that a server votes only once per term. */
+ * If `allow_votes` is true, voting twice in one term is not reported. */
 void checker_select_properties(struct checker *checker, const char *properties,
                                bool allow_votes);
 
@@ -76,9 +70,9 @@ void checker_stop(struct checker *checker, size_t server_index);
 void checker_step(struct checker *checker, size_t server_index,
                   const struct raft *core, const struct raft_effects *out);
 
-/* Call this right after an assertion has failed in raft_step(). Checks the
- * server's term, vote and commit index, in case a safety violation caused the
- * failure. */
+/* Looks for the cause of a failed assertion in raft_step(). Call it right after
+ * the failure. Reports a violation if the interrupted step made an illegal
+ * change to the server's term, vote or commit index. */
 void checker_core_aborted(struct checker *checker, size_t server_index,
                           const struct raft *core);
 

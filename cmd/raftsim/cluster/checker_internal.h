@@ -66,8 +66,9 @@ struct checked_server {
      * NULL until the restarted server handles its first input. */
     const struct raft *core;
     enum raft_role role;
-    /* True if the server was leader just before or just after it handled its
-     * latest input. */
+    /* True if the server is leader, or has only just stepped down. A leader can
+     * commit an entry and step down while handling a single input, and that
+     * commit is legal. */
     bool was_leader;
     raft_term current_term;
     raft_server_id voted_for;
@@ -132,9 +133,9 @@ __attribute__((format(printf, 3, 4))) void checker_fail(struct checker *checker,
 /* Returns a hash of the entry's type and payload. */
 uint64_t checker_hash(const struct raft_entry *entry);
 
-/* Returns the term of a server's log entry at `index`. If the server lacks that
- * entry, returns the term of the committed entry at that index, or 0 if there
- * is none. */
+/* Returns the term of a server's log entry at `index`. The server may have
+ * compacted that entry, so the fallback is the checker's own record of
+ * committed entries. Returns 0 if neither has the index. */
 raft_term checker_term_at(const struct checker *checker,
                           const struct raft *core, raft_index index);
 

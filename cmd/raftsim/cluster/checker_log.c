@@ -176,9 +176,9 @@ raft_index checker_lost_index(const struct checker *checker)
     for (raft_index index = 1;
          config->member_count > 0 && index <= checker->acknowledged_index;
          index++) {
-        /* Every entry acknowledged to a client must be on a majority of disks.
-         * Once C_old,new is committed, count only the disks of C_new, because
-         * the leader is then free to stop using C_old. */
+        /* The entry must be on a majority of the members' disks. During a
+         * membership change, count only the new members: once C_old,new is
+         * committed, the leader may drop the old ones. */
         if (index > checker->committed_count ||
             !on_majority(checker, config, config->is_joint, index,
                          checker->committed[index - 1].term)) {
@@ -307,9 +307,8 @@ void checker_see_leader(struct checker *checker, size_t server_index)
 
 /* ---- Configurations (section 6) ------------------------------------------ */
 
-/* Returns true if the entry at `index` is a configuration entry. If the log no
- * longer holds that entry, returns true if the snapshot's configuration came
- * from that entry. */
+/* Returns true if the server has a configuration from log index `index`, either
+ * as a log entry or in its snapshot. */
 static bool has_config_at(const struct raft *core, raft_index index)
 {
     const struct raft_entry *entry = raft_entry_at(core, index);

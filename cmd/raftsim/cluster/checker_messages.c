@@ -91,9 +91,9 @@ const char *checker_missing_on_disk(const struct sim_disk *disk,
         return "its earlier changes to the term, vote or log";
     }
     if (disk->current_term > m->term) {
-        /* The message is from an older term than the one saved on disk. Any
-         * vote or entries that it promises may have been overwritten since
-         * then, so they cannot be checked. */
+        /* The sender has saved a newer term since it created this message. That
+         * may have overwritten the vote or entries that the message reports, so
+         * skip the remaining checks. */
         return NULL;
     }
     if ((is_reply(m) || vote != RAFT_NO_SERVER) &&

@@ -17,12 +17,12 @@ void cluster_notify(const struct cluster_server *server,
  * server's Raft code to the simulation. */
 struct raft_node_parts cluster_node_parts(struct cluster_server *server);
 
-/* Call this after each raft_node_*() call, with that call's result as `error`.
- * It applies committed entries and completes disk writes, except those that the
- * simulation is delaying.
+/* Lets the server apply committed entries and complete disk writes. Any work
+ * that the simulation is deliberately delaying stays pending.
  *
- * If the disk fails, stops the server and returns RAFT_EDISK. Otherwise returns
- * `error`. */
+ * Call this after each raft_node_*() call, and pass that call's result as
+ * `error`. Normally returns `error`. If the disk fails, stops the server and
+ * returns RAFT_EDISK. */
 enum raft_error cluster_finish_call(struct cluster_server *server,
                                     enum raft_error error);
 
@@ -33,9 +33,9 @@ void cluster_restore(struct cluster_server *server);
  * received from the leader. `self` is the struct cluster_server. */
 void cluster_on_install(void *self, const struct raft_snapshot *snapshot);
 
-/* Makes a pending snapshot durable on the server's disk, and tells the Raft
- * code. If both the server's own snapshot and one from the leader are pending,
- * handles only the server's own. */
+/* Makes one pending snapshot durable, and tells the Raft code. A snapshot that
+ * the server took itself goes first. A snapshot from the leader then waits for
+ * the next call. */
 enum raft_error cluster_publish_one(struct cluster_server *server);
 
 /* Stops a running server as in a crash. `torn` selects the pending writes that

@@ -38,9 +38,9 @@ struct machine_plugin {
     /* The message to print if randomized testing finds no failure. */
     const char *verdict;
     const char *program; /* the program's name, from argv[0] */
-    /* The scenario file being written to reproduce a failure, or NULL if there
-     * is none. The plugin prints each client write to this file, for the user
-     * to read. */
+    /* The file in which a failed test is being saved, or NULL. Notes that show
+     * each client write's data are added to the file, to help the user
+     * debug. */
     FILE *scenario_out;
 };
 

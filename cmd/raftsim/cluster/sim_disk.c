@@ -407,8 +407,9 @@ const struct raft_entry *sim_disk_entry(const struct sim_disk *disk,
                : NULL;
 }
 
-/* Returns true if the entry is in the disk's log or snapshot. A snapshot does
- * not record each entry's term, so it only has to cover `index`. */
+/* Returns true if the disk holds the entry with this index and term. Any index
+ * that the snapshot covers counts as held, because snapshots do not record each
+ * entry's term. */
 bool sim_disk_has(const struct sim_disk *disk, raft_index index, raft_term term)
 {
     const struct raft_entry *entry = sim_disk_entry(disk, index);

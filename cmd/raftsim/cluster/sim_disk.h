@@ -98,9 +98,9 @@ struct sim_torn_write {
     /* A crash can interrupt an append midway. This many entries of the
      * interrupted append survive. */
     size_t entries;
-    /* A real server keeps currentTerm and votedFor in their own file, so writes
-     * to them can survive a crash that loses earlier log writes. This is how
-     * many such writes survive. */
+    /* How many more pending updates of currentTerm and votedFor survive the
+     * crash, oldest first. A real server keeps these values in a separate file,
+     * so they can reach the disk before earlier log writes. */
     size_t hard_states;
     /* How many durable entries vanish from the end of the log when the server
      * crashes. This simulates a faulty disk. */
@@ -128,9 +128,10 @@ raft_write_seq sim_disk_complete(struct sim_disk *disk, size_t count);
 /* Returns how many pending writes were submitted at least `ticks` ago. */
 size_t sim_disk_count_due(const struct sim_disk *disk, uint32_t ticks);
 
-/* Simulates a power failure. Pending snapshots are lost. Pending writes are
- * lost too, except those that `torn` selects. After the crash, writes are
- * numbered from 1 again. */
+/* Simulates a power failure, which loses unfinished writes and snapshots. The
+ * counts in `torn` say how many of those writes reach the disk anyway. Also
+ * resets the write sequence number, because a restarted server counts from
+ * 1. */
 void sim_disk_crash(struct sim_disk *disk, const struct sim_torn_write *torn);
 
 /* Returns the durable state that a server starts from. The result points into
@@ -165,11 +166,12 @@ struct raft_snapshots sim_snapshots_interface(struct sim_disk *disk);
 void sim_disk_take_snapshot(struct sim_disk *disk,
                             const struct raft_snapshot *meta, uint8_t *bytes);
 
-/* Makes `snapshot` durable, unless the disk already has a durable snapshot that
- * is at least as new. In both cases, this function empties *snapshot. Pass
- * either &disk->taken or &disk->received.
+/* Makes a new snapshot durable, as a real server does by renaming a temporary
+ * file. Discards the snapshot instead if the disk already has one at least as
+ * recent.
  *
- * On a real server, the equivalent step is renaming a temporary file. */
+ * Pass &disk->taken for the server's own snapshot, or &disk->received for one
+ * from the leader. *snapshot is always left empty. */
 void sim_disk_publish(struct sim_disk *disk, struct sim_snapshot *snapshot);
 
 /* Returns true if all chunks of the leader's snapshot have arrived. */

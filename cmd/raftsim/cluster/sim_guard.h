@@ -19,8 +19,8 @@
 bool sim_guard(void (*work)(void *argument), void *argument, char *violation,
                size_t violation_bytes);
 
-/* Aborts the work that sim_guard() is running, and makes sim_guard() return
- * false with `reason` as the violation. Does nothing if sim_guard() is not
+/* Aborts the function that sim_guard() is running, as if an assertion had
+ * failed with the message `reason`. Does nothing if no such function is
  * running. Meant for signal handlers. */
 void sim_guard_abort(const char *reason);
 

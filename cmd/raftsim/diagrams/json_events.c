@@ -153,9 +153,9 @@ static void put_log_delta(struct json *json, const struct server_state *before,
     }
     size_t end = compacted;
 
-    /* Find the first log entry that has changed. As a shortcut, if both
-     * versions of the log point to the same array, the entries that they both
-     * have must be equal. */
+    /* Find the first entry at which the old and new logs differ. If they share
+     * one array, skip the comparison, because shared entries are never
+     * modified. */
     if (end < shared && before->entries == now->entries) {
         end = shared;
     }

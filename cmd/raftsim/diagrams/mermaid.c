@@ -134,9 +134,8 @@ static void print_sim_event(struct mermaid *m,
 
 /* ---- Scenario events ----------------------------------------------------- */
 
-/* Prints the terms of a server's log entries. Only the newest entries of a long
- * log are listed, as in "(980 earlier) 1,1,2". Otherwise the diagram would grow
- * quadratically with the number of writes. */
+/* Prints the terms of a server's log entries. The diagram repeats the log after
+ * every change, so long logs are abbreviated, as in "(980 earlier) 1,1,2". */
 static void print_terms(FILE *out, const struct server_state *server)
 {
     size_t omitted = 0;

@@ -1,15 +1,11 @@
 /* SPDX-License-Identifier: MIT
  *
- * svg.h - internal declarations for the SVG space-time diagram.
+ * svg.h - internal declarations for drawing a simulation as an SVG diagram.
  *
- * Each server is a horizontal bar, and time runs to the right. The time axis is
- * divided into columns. A cause is always drawn to the left of its effects, but
- * two actions in one column need not be simultaneous.
+ * Each server is a horizontal bar, and time runs to the right in steps called
+ * columns. A long diagram wraps into rows, called strips.
  *
- * A long diagram wraps into rows, called strips. The servers' logs are drawn at
- * the start of each row, and after each scenario event that changes them.
- *
- * All memory is freed with the recording. Nothing here is thread-safe. */
+ * Nothing here is thread-safe. */
 #ifndef RAFTSIM_DIAGRAMS_SVG_H
 #define RAFTSIM_DIAGRAMS_SVG_H
 
@@ -93,6 +89,8 @@ struct svg_strip {
 
 struct svg {
     FILE *out;
+    /* The simulation to draw. It also owns all of the diagram's memory, which
+     * is freed with it. */
     struct recording *recording;
     size_t server_count;
     struct svg_event *events;
@@ -110,8 +108,9 @@ struct svg {
     int lane;
 };
 
-/* Fills in svg->events, svg->steps and svg->arrows from the recording, and
- * gives each element a position (column) on the diagram's time axis. */
+/* Fills in svg->events, svg->steps and svg->arrows, and gives each element a
+ * column on the time axis. A cause always lies to the left of its effects. Two
+ * actions in one column need not be simultaneous. */
 void svg_assign_columns(struct svg *svg);
 /* Returns a server's last change of state before position `column` on the
  * diagram's time axis, or NULL if there is none. */
@@ -142,11 +141,11 @@ __attribute__((format(printf, 2, 3))) void svg_printf(const struct svg *svg,
                                                       const char *format, ...);
 /* Returns a generous estimate of the width of `text`, in pixels. */
 int svg_text_width(const char *text, int font_size);
-/* Draws the label above a scenario event: the event's text, and the results
- * that clients received. If svg->out is NULL, only measures the label.
+/* Draws the text that describes a scenario event and its results. Draws nothing
+ * if svg->out is NULL.
  *
- * Returns the number of lines in the label, or 99 if the text does not fit the
- * width. The caller should then give the event more horizontal space. */
+ * Returns the label's height in lines. A label that is too wide counts as 99
+ * lines, so that the layout code gives it more room. */
 int svg_draw_event_label(const struct svg *svg, const struct svg_event *event,
                          int x, int y);
 /* Draws the scenario's commentary (its `say` lines) as numbered footnotes,

@@ -19,19 +19,19 @@ enum {
      * wrapping at an awkward place, and the layout with the lowest total
      * penalty is chosen. For scale, leaving n columns empty costs n * n. */
 
-    /* When choosing where to wrap the diagram, prefer a section heading.
-     * Wrapping anywhere else is as bad as leaving 14 columns empty. */
+    /* The penalty for starting a new row of the diagram anywhere but at a
+     * section heading. */
     NO_MARK = 14 * 14,
-    /* The extra cost of splitting one scenario event across two rows of the
-     * diagram. */
+    /* A long diagram wraps like text. This penalty discourages wrapping in the
+     * middle of a scenario event. */
     IN_EVENT = 12 * 12,
     /* The penalty for each message arrow that a row break cuts in two. */
     ARROW = 5 * 5,
-    /* The penalty for cutting a heartbeat's arrow in two. It is low, because
-     * heartbeats matter little to the reader. */
+    /* Wrapping the diagram can split a message's arrow between two rows. For a
+     * heartbeat that hardly matters, so the penalty is small. */
     HEARTBEAT_ARROW = 2 * 2,
-    /* The cost of splitting a heading, a label or a drawing of the logs across
-     * two diagram rows. It is huge, to rule out such layouts. */
+    /* A penalty so large that the diagram never wraps in the middle of a
+     * heading, a label or a picture of the logs. */
     NEVER = 1000 * 1000,
     /* The width reserved for an event's text label, in columns of the time
      * axis. A label is never split across two rows of the diagram. */
@@ -81,9 +81,9 @@ static long *find_costs(const struct svg *svg, int count)
     return costs;
 }
 
-/* Chooses where to wrap a diagram of `count` columns into rows. Read the
- * returned array backward: breaks[count] is the column where the last row
- * starts. In general, the row that ends at column n starts at breaks[n]. */
+/* Chooses where to wrap a diagram of `count` columns into rows. Returns an
+ * array that maps each row's end column to its start column. The last row ends
+ * at `count`. */
 static int *find_breaks(const struct svg *svg, int count)
 {
     const int servers = (int)svg->server_count;
@@ -98,7 +98,9 @@ static int *find_breaks(const struct svg *svg, int count)
 
         for (int first = max_of(0, end - max_columns); first < end; first++) {
             const int unused = max_columns - (end - first);
-            /* Leaving n columns of a row empty has a penalty of n * n. */
+            /* Prefer to wrap the diagram into rows that are nearly full.
+             * Squaring the unused width makes one large gap worse than several
+             * small ones. */
             const long cost = costs[first] + unused * unused;
 
             if (cost < best) {

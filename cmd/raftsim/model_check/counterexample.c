@@ -124,9 +124,9 @@ static void print_timeout(const struct trace *trace,
     if (event->sent_count > 0 || to->role != RAFT_FOLLOWER) {
         fprintf(trace->out, "timeout  S%zu", event->server_index + 1);
     } else {
-        /* The timer expired, but no election started. Write `tick` to the
-         * scenario file, because the scenario command `timeout` fails unless an
-         * election starts. */
+        /* No election started, for example because this server is not a voter.
+         * Replaying a `timeout` command would then fail, so write a command
+         * that only advances the clock. */
         fprintf(trace->out, "tick     S%zu %u at-once", event->server_index + 1,
                 explore_settings(trace->search->model, 1).election_ticks_max);
     }

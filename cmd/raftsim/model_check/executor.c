@@ -113,9 +113,8 @@ static void on_read_answered(void *self, const struct raft_read_answer *answer)
 {
     struct executor *executor = self;
 
-    /* The model checker numbers each read with the log index of the last write
-     * committed before the read began. So the server must have applied at least
-     * read_id entries. */
+    /* The model checker uses read_id to carry a log index: the last write that
+     * this read must see. */
     if (answer->confirmed && executor->machine.count < answer->read_id) {
         executor_fail(executor,
                       "Sec8: linearizability (section 8 of the Raft paper) is "
@@ -227,8 +226,8 @@ static void publish(struct executor *executor)
     }
 }
 
-/* Does the work that an event has left for the server: applying committed
- * entries and, in some models, completing disk writes. */
+/* Applies the server's committed entries after an event. Also completes its
+ * disk writes, unless the model checker treats those as separate events. */
 static void finish_pending_work(struct executor *executor)
 {
     const struct decoded_server *server = &executor->server;

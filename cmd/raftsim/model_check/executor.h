@@ -31,8 +31,8 @@ struct executor_event {
     /* For EXECUTOR_MESSAGE: the message that arrives. */
     const struct raft_message *message;
     uint8_t payload; /* for EXECUTOR_PUT: the value to write */
-    /* For EXECUTOR_READ: the index of the last write committed before the read
-     * was issued. */
+    /* For EXECUTOR_READ: the log index of the latest committed write when the
+     * read began. */
     raft_index committed_before_read;
     /* For EXECUTOR_CRASH: the pending disk writes that survive. */
     struct sim_torn_write torn;

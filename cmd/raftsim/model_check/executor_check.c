@@ -77,9 +77,9 @@ static bool is_latest(const struct executor *executor,
     if (at > 0) {
         code = log->payloads[at - 1];
     } else if (explore_changes_members(executor->model)) {
-        /* A server whose log has no configuration entry should know of no
-         * members. This constant is the one-byte encoding of an empty member
-         * list. */
+        /* The log has no configuration entry, so expect an empty member list.
+         * Configurations are numbered from this constant, starting with the
+         * empty one. */
         code = STATE_CODEC_FIRST_CONFIG;
     }
     return config->index == at &&

@@ -123,7 +123,7 @@ const struct explore_model explore_models[] = {
      .members = S1 | S2,
      .changes = {S1 | S2 | S3, S2 | S3},
      .options = {SHIPPED, LEARNERS}},
-    /* In the following clusters, servers also take snapshots (section 7). */
+    /* Models with snapshots (section 7). */
     {.name = "snapshot", BOUNDS(1, 2, 0, 0, 2, 2), .snapshots = 1},
     {.name = "snapshot-terms", BOUNDS(2, 1, 0, 0, 1, 2), .snapshots = 1},
     {.name = "snapshot-pieces",

@@ -56,9 +56,9 @@ void explore_print_bounds(const struct explore_model *model, FILE *out)
     fields_print_options(out, &others, ",");
 }
 
-/* The model checker can send snapshots in two chunks. A scenario file that
- * reproduces such a run needs this chunk size, because its snapshots take 61 to
- * 120 bytes. */
+/* A chunk size that splits a snapshot in two when the simulator replays a bug
+ * found by the model checker. Snapshots in these replays are one to two times
+ * this size (61 to 120 bytes). */
 enum { PLAYER_CHUNK_BYTES = 60 };
 
 void explore_print_options(const struct explore_model *model, FILE *out)

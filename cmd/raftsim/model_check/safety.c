@@ -143,12 +143,12 @@ bool safety_is_on_quorum(const struct state_tables *tables,
     const struct raft_config before = in_force(tables, &was_log);
     const struct raft_config now = in_force(tables, &is_log);
 
-    /* The leader may have switched configurations in this step, so accept a
-     * quorum of the old one (`before`) or the new one (`now`).
-     *
-     * The new one counts only for entries after the old one's log entry. Raft
-     * must commit that entry before it may switch (section 6). */
+    /* A leader can commit entries and switch configuration in one step. So
+     * first try a majority of the old members, and then of the new ones. */
     return agree(tables, change->servers, &before, log, i) ||
+           /* Suppose that entry 5 holds the old configuration. The leader must
+            * commit that entry before switching (section 6). So the new members
+            * count only from entry 6 on. */
            (i >= latest(&was_log) &&
             agree(tables, change->servers, &now, log, i));
 }
@@ -215,9 +215,9 @@ static void check_first_commit(const struct state_tables *tables,
                  "not on a majority of disks",
                  change->server_index + 1, i + 1);
     }
-    /* Check Leader Completeness. Late replies can let the leader of term 2
-     * commit an entry after term 3 has elected a leader. That newer leader must
-     * already have the entry. */
+    /* Leaders that were already elected in later terms must have this entry too
+     * (Leader Completeness). They can exist because a deposed leader may still
+     * commit an entry when delayed replies reach it. */
     for (unsigned term = in_term + 1u; term <= EXPLORE_MAX_TERMS; term++) {
         struct explore_log leader;
 

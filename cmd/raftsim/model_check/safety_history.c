@@ -118,23 +118,22 @@ static uint32_t clear(struct safety_histories *histories, uint32_t number,
     read_history(histories, number, &history);
     for (size_t term = 0; term <= EXPLORE_MAX_TERMS; term++) {
         if (term < lowest) {
-            /* All servers are in later terms, so this term can never get a
-             * second leader. The Election Safety check no longer needs its
-             * leader's id. */
+            /* Forget who led this term. Every server has moved past the term,
+             * so no second leader can be elected in it. */
             history.leaders[term] = 0;
         }
         if (term <= lowest) {
-            /* A leader's log is saved so that late commits from older terms can
-             * be checked against it (Leader Completeness). No server is in an
-             * older term any more, so forget this log. */
+            /* Forget the log that this term's leader had when elected. It was
+             * kept to check entries that leaders of earlier terms might still
+             * commit. No server is in an earlier term now. */
             history.leader_logs[term] = 0;
         }
     }
     for (size_t i = 0; i < EXPLORE_MAX_LOG; i++) {
         if (history.commit_terms[i] < lowest) {
-            /* All servers are past the term in which this entry was committed,
-             * so the exact term no longer matters. Erasing it makes more
-             * cluster states identical, which shortens the search. */
+            /* Forget the term in which this entry was committed. It only served
+             * to tell which leaders must have the entry. All servers are past
+             * that term, so every future leader must. */
             history.commit_terms[i] = 0;
         }
     }
@@ -144,9 +143,9 @@ static uint32_t clear(struct safety_histories *histories, uint32_t number,
 static uint32_t cleared(struct safety_histories *histories, uint32_t number,
                         uint8_t lowest)
 {
-    /* Erasing old terms from a history is frequent, so cache the result for
-     * each history id (`number`) and cutoff term (`lowest`). An element holds
-     * the resulting history's id plus 1, or 0 if not yet computed. */
+    /* After every event, the model checker drops obsolete terms from its record
+     * of past elections and commits. That work repeats often, so the results
+     * are cached. */
     const size_t cache_index = number * (size_t)TERM_COUNT + lowest;
 
     raft_assert(lowest < TERM_COUNT);
@@ -219,7 +218,8 @@ size_t safety_history_last_write(const struct safety_histories *histories,
     state_tables_log(tables, history.committed, &log);
     while (log.count > 0 &&
            !state_codec_is_command(log.payloads[log.count - 1])) {
-        /* Skip no-ops and configurations, which clients cannot see. */
+        /* This entry is a no-op or a configuration. Keep searching backward for
+         * the last client write. */
         log.count--;
     }
     return log.count;

@@ -19,15 +19,14 @@ struct safety_history {
      * leader. */
     uint8_t leaders[EXPLORE_MAX_TERMS + 1];
     /* The term in which each log entry was committed. Leaders of later terms
-     * must have the entry. Once all servers are past the term, its exact value
-     * no longer matters, and it is reset to 0 to shorten the search. */
+     * must have the entry. The value 0 means that every future leader must have
+     * it. */
     uint8_t commit_terms[EXPLORE_MAX_LOG];
-    /* The log that each term's leader had when elected. Logs are kept in the
-     * table state_tables.logs, so this holds the log's index in that table plus
-     * 1, or 0 for none. */
+    /* For each term, the id of the log that its leader had when elected. The
+     * value n stands for item n - 1 of state_tables.logs, and 0 for none. */
     uint16_t leader_logs[EXPLORE_MAX_TERMS + 1];
-    /* The list of all entries committed so far. The list itself is stored in
-     * the table state_tables.logs, and this is its position in that table. */
+    /* The position in state_tables.logs where the cluster's committed entries
+     * are stored. */
     uint16_t committed;
 };
 
@@ -35,17 +34,18 @@ struct safety_histories {
     struct intern bytes;
     uint64_t (*hashes)[EXPLORE_PERMUTATIONS];
     size_t hash_capacity;
-    /* A cache that maps a history's id and a term to the id of a reduced
-     * history. The reduced history omits who led earlier terms, and other facts
-     * that are obsolete once all servers reach that term. */
+    /* A cache of the results of clear() in safety_history.c, which forgets
+     * elections and commits from old terms. It saves redoing that work after
+     * every event. Each element is a result plus 1, or 0 if not yet
+     * computed. */
     uint32_t *cleared;
     size_t cleared_capacity;
 };
 
 /* One step of the model checker, in which one server changed state. */
 struct explore_server_change {
-    /* The state of every server after the change, as indexes into
-     * state_tables.servers. */
+    /* Each server's state after this step of the model checker. A state is
+     * identified by its position in state_tables.servers. */
     const uint32_t *servers;
     /* Which server changed state, as a position in `servers`. */
     size_t server_index;
@@ -70,9 +70,8 @@ size_t safety_history_memory(const struct safety_histories *histories);
 /* Checks the safety properties after one server has changed state, and
  * describes any failure in `violation`.
  *
- * `histories` is a table of read-only records, each listing past elections and
- * commits. `number` selects the record from before the change. Returns the
- * number of the record that includes the change. */
+ * The checks need a record of past elections and commits, and `number` is its
+ * id. Returns the id of an updated copy of that record. */
 uint32_t safety_history_after(struct safety_histories *histories,
                               struct state_tables *tables, uint32_t number,
                               const struct explore_server_change *change,

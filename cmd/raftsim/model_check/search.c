@@ -69,8 +69,9 @@ static uint64_t key_of(const struct explore_search *search,
              (uint64_t)state->snapshots << 48));
     uint64_t key = 0;
 
-    /* States that differ only by swapped server ids should get the same hash.
-     * So add up the hashes for all permutations of the ids. */
+    /* Hash the state under every renaming of the servers, and add up the
+     * results. Two states that differ only in server ids produce the same
+     * hashes in a different order, so their sums are equal. */
     for (size_t i = 0; i < renamings; i++) {
         key += explore_mix(used + renamed_key(search, state, i));
     }
@@ -149,11 +150,11 @@ size_t search_memory(const struct explore_search *search)
            safety_history_memory(&search->histories);
 }
 
-/* Returns true if the search is within its memory limit. If the hash table of
- * visited states is about to grow, the larger table is counted too. Both tables
- * exist while the entries are copied. */
+/* Returns true if the search can continue within its memory limit. */
 static bool has_memory(const struct explore_search *search)
 {
+    /* Growing the hash table briefly needs memory for both the old table and a
+     * new one of twice the size. */
     const bool grows =
         4 * (search->state_count + BLOCK) > 3 * search->bucket_count;
 

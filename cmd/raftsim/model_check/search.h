@@ -48,10 +48,9 @@ enum explore_event_type {
 struct explore_event {
     enum explore_event_type type;
     size_t server_index; /* for EXPLORE_AT_SERVER: the server that acts */
-    /* Which message is delivered, dropped or duplicated, as an index into
-     * state_tables.messages. If the event is not about a message (a timeout,
-     * for example), this is its type and argument, packed by
-     * EXPLORE_EVENT(). */
+    /* Identifies the event. If the top bit is clear, this is a message's index
+     * in state_tables.messages. If it is set, EXPLORE_EVENT() has encoded some
+     * other event, such as a timeout. */
     uint32_t event;
     /* The acting server's state after the event, as an index into
      * state_tables.servers. Unused if the event only drops or duplicates a
@@ -61,9 +60,8 @@ struct explore_event {
     /* The messages that the server sends, as indexes into
      * state_tables.messages. */
     const uint16_t *sent;
-    /* Bit i is set if the message sent[i] entered the network, and clear if it
-     * was lost. The model checker limits the number of messages in flight, and
-     * loses the excess. */
+    /* The simulated network has limited room, so some outgoing messages may be
+     * dropped. Bit i is set if message sent[i] was not dropped. */
     uint32_t kept;
 };
 

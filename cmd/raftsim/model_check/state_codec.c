@@ -237,9 +237,9 @@ static void disk_fields(struct image *im, struct sim_disk *disk)
 
 /* ---- Servers ------------------------------------------------------------- */
 
-/* Fills `order` with the indexes of the queued messages, sorted by receiver.
- * The model checker then treats the queues [to S2, to S3] and [to S3, to S2] as
- * the same state. Messages to the same receiver must keep their order. */
+/* Sorts a server's unsent messages by receiver, so that equivalent queues get
+ * the same encoding. Stores their positions in held->messages, in sorted order,
+ * in `order`. */
 static void order_held(const struct image *im, const struct raft_held *held,
                        size_t order[STATE_CODEC_MAX_HELD])
 {
@@ -248,6 +248,8 @@ static void order_held(const struct image *im, const struct raft_held *held,
             renamed(im->normalization, held->messages[i].to);
         size_t at = i;
 
+        /* Keep this sort stable. The order of messages to the same receiver
+         * affects what that receiver does. */
         while (at > 0 && renamed(im->normalization,
                                  held->messages[order[at - 1]].to) > to) {
             order[at] = order[at - 1];
@@ -290,8 +292,8 @@ size_t state_codec_encode_server(const struct decoded_server *server,
         .persisted = server->disk.done};
     struct image im = {
         .mode = WRITE, .to = bytes, .normalization = &normalization};
-    /* Casting away const is safe. The functions below serve for both encoding
-     * and decoding, and they modify the server only when decoding. */
+    /* Casting away const is safe, because encoding only reads the server. The
+     * helpers below take non-const pointers because the decoder shares them. */
     struct decoded_server *same = (struct decoded_server *)(uintptr_t)server;
     const struct raft_node *node = server->node;
     uint64_t core_bytes = 0;
@@ -313,8 +315,9 @@ size_t state_codec_encode_server(const struct decoded_server *server,
     return im.offset;
 }
 
-/* Returns a new raft_node that wraps the decoded Raft state `core`. To complete
- * the node, the caller only has to decode its queue of outgoing messages. */
+/* Allocates a raft_node for a server that is being restored from its encoded
+ * state. The caller must still restore the messages that the server was waiting
+ * to send. */
 static struct raft_node *node_around(struct raft *core)
 {
     struct raft_node *node = sim_calloc(1, sizeof(*node));

@@ -45,17 +45,17 @@ struct decoded_message {
 struct decoded_server {
     raft_server_id id;
     struct raft_node *node; /* NULL while the server is down */
-    /* The server's disk. Encoding renumbers its pending writes from 1, so that
-     * equal states look the same however many writes came before. */
+    /* The server's disk. Each pending write has a sequence number. These
+     * restart at 1 when the state is saved, so that earlier writes cannot make
+     * equal states look different. */
     struct sim_disk disk;
 };
 
 /* Encodes a message into `bytes`, which must have room for
  * STATE_CODEC_MAX_BYTES. Returns the encoded length.
  *
- * `renamed` is NULL, or an array of EXPLORE_SERVERS + 1 ids that replaces each
- * server id with renamed[id]. The search uses it to recognize states that
- * differ only by swapped ids. */
+ * If `renamed` is not NULL, each server id is written as renamed[id]. That
+ * array must have EXPLORE_SERVERS + 1 elements. */
 size_t state_codec_encode_message(const struct raft_message *message,
                                   const raft_server_id *renamed,
                                   uint8_t *bytes);
@@ -64,11 +64,11 @@ size_t state_codec_encode_message(const struct raft_message *message,
 void state_codec_decode_message(const uint8_t *bytes, size_t byte_count,
                                 struct decoded_message *message);
 
-/* Encodes a server's whole state into `bytes`, which must have room for
- * STATE_CODEC_MAX_BYTES. Returns the encoded length. Irrelevant details, such
- * as unused timers, are left out so that equivalent states encode alike.
+/* Encodes the parts of a server's state that can affect its behavior. `bytes`
+ * must have room for STATE_CODEC_MAX_BYTES. Returns the encoded length.
  *
- * If `renamed` is not NULL, each server id is replaced with renamed[id]. */
+ * If `renamed` is not NULL, each server id is written as renamed[id]. That lets
+ * the model checker recognize states that differ only in ids. */
 size_t state_codec_encode_server(const struct decoded_server *server,
                                  const raft_server_id *renamed, uint8_t *bytes);
 /* Decodes a server's whole state from `bytes`. Returns false if the encoded

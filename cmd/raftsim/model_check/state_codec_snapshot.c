@@ -13,8 +13,8 @@
 
 /* ---- Snapshot contents --------------------------------------------------- */
 
-/* In the model checker, a snapshot is just the list of applied entries. Its
- * first half holds their terms, and its second half holds their contents. */
+/* Encodes the applied entries as a snapshot. The terms of all entries go in the
+ * first half of the buffer, and their payloads in the second half. */
 uint8_t *state_codec_take_snapshot(const struct explore_log *state,
                                    struct raft_snapshot *meta)
 {
@@ -111,8 +111,8 @@ void state_codec_snapshot_fields(struct image *im,
         snapshot->bytes[i] =
             (uint8_t)bounded(im, snapshot->bytes[i], UINT8_MAX);
     }
-    /* A snapshot from the leader may still be arriving, so also encode or
-     * decode how many of its bytes have arrived. */
+    /* A snapshot from the leader may be incomplete, so its state includes the
+     * number of bytes received so far. */
     if (is_received) {
         snapshot->stored =
             bounded(im, snapshot->stored, STATE_CODEC_SNAPSHOT_BYTES);

@@ -25,17 +25,17 @@ extern const raft_server_id explore_permutations[EXPLORE_PERMUTATIONS]
 
 /* A summary of one server state, with the facts that the search needs. */
 struct explore_server {
-    /* hashes[p] is the hash that this state would have if the server ids were
-     * swapped by permutation p. By trying every p, the search detects cluster
-     * states that differ only by swapped ids. */
+    /* Hashes of this server's state, one for each way to permute the server
+     * ids. They let the search recognize clusters that differ only in ids. */
     uint64_t hashes[EXPLORE_PERMUTATIONS];
-    /* The server's log in memory (`log`) and on disk (disk_log), as indexes
-     * into state_tables.logs. Both logs are complete from entry 1: the model
-     * checker keeps compacted entries too. */
+    /* The position in state_tables.logs where the server's in-memory log is
+     * stored. That copy includes compacted entries. */
     uint16_t log;
+    /* The position in state_tables.logs where the server's on-disk log is
+     * stored, including compacted entries. */
     uint16_t disk_log;
-    /* The committed part of the server's log. Each distinct list of entries is
-     * stored once, in state_tables.logs, and this is the list's id. */
+    /* The position in state_tables.logs where this server's committed entries
+     * are stored. */
     uint16_t committed;
     uint8_t term; /* current term, or the term on disk if the server is down */
     uint8_t disk_term;
@@ -66,8 +66,8 @@ struct explore_message {
 /* What happens when one event occurs at a server in a given state: the server's
  * next state, the messages that it sends, and any violation. */
 struct explore_transition {
-    /* The state that the event takes the server to, as an index into
-     * state_tables.servers. */
+    /* The server's next state. The array state_tables.servers lists all known
+     * server states, and this is an index into it. */
     uint32_t to;
     /* The messages that the server sends in response to the event. They are
      * stored in the array state_tables.sent, starting at this index. */
@@ -78,9 +78,9 @@ struct explore_transition {
     uint16_t violation;
 };
 
-/* Encodes an event at a server, such as a timeout or a crash, as a 32-bit
- * number with the top bit set. Numbers without that bit are reserved for
- * message arrivals: they are indexes into state_tables.messages. */
+/* Packs an event, such as a timeout or a crash, into 32 bits. The top bit is
+ * set to distinguish it from a message delivery, which is represented by the
+ * message's index in state_tables.messages. */
 #define EXPLORE_EVENT(type, argument) \
     (0x80000000u | (uint32_t)(type) << 16 | (uint32_t)(argument))
 #define EXPLORE_CRASH(entries, states) \

@@ -47,11 +47,9 @@ static size_t bit_count(uint32_t bits)
     return count;
 }
 
-/* Puts a server's outgoing messages in flight, and passes the resulting cluster
- * state to the search.
- *
- * The network has limited room. If only two of three messages fit, each choice
- * of two gives a separate state. */
+/* Generates the cluster states that can result when a server sends its
+ * messages. If the network lacks room for them all, the search tries every
+ * choice of which messages to drop. */
 static bool send_all_ways(const struct visit *visit,
                           struct explore_event *event,
                           const struct explore_state *next)
@@ -141,9 +139,8 @@ static bool client_read(const struct visit *visit, size_t server_index)
                      &next);
 }
 
-/* Generates the successor state in which the leader starts a membership change.
- * If the leader rejects the change, there is no successor, and the search tries
- * the same change again in later states. */
+/* Asks the leader to change the membership to `members`, and passes the
+ * resulting cluster state to the search. */
 static bool change(const struct visit *visit, size_t server_index,
                    uint8_t members)
 {
@@ -152,6 +149,8 @@ static bool change(const struct visit *visit, size_t server_index,
     const struct explore_transition *transition = state_tables_transition(
         &visit->search->tables, next.servers[server_index], number);
 
+    /* If the leader rejects the request, nothing changes. Do not count the
+     * request as used, because a leader may accept it later. */
     if (transition->to == next.servers[server_index] &&
         transition->violation == 0) {
         return true;
@@ -184,9 +183,9 @@ static bool crash(const struct visit *visit, size_t server_index)
     const struct explore_server server =
         visit->search->tables.servers[visit->from->servers[server_index]];
 
-    /* A crash during an append can leave only some of its entries on disk. It
-     * is enough to interrupt the oldest pending write. The search also tries
-     * completing that write first, and crashing during the next one. */
+    /* A crash can leave an append half written. Only the oldest pending write
+     * is cut short here. Later writes get their turn in other states of the
+     * search, where they have become the oldest. */
     for (uint32_t entries = 0; entries == 0 || entries < server.torn_entries;
          entries++) {
         for (uint32_t states = 0; states <= server.torn_states; states++) {

@@ -75,9 +75,9 @@ static struct sim_put next_command(struct chaos *chaos,
 /* Makes the client retry after an attempt to write has definitely failed. */
 static void try_again(struct chaos *chaos, struct chaos_client *client)
 {
-    /* This attempt failed, so tell the linearizability checker that no read may
-     * return its value. A client with a session is an exception: it resends the
-     * same value, and an earlier attempt may have succeeded. */
+    /* Tell the linearizability checker that this value was never stored. Skip
+     * that for a client with a session: it sends the same value in every
+     * attempt, so another attempt may store it. */
     if (session_of(chaos, client) == 0) {
         history_write_rejected(chaos->history, client->operation);
     }
@@ -276,8 +276,8 @@ void chaos_on_event(void *self, const struct sim_event *event)
 
 /* ---- Reading ------------------------------------------------------------- */
 
-/* Converts a value that a client wrote into an integer for the linearizability
- * checker. Values have the form "A.B", which becomes A * 256 + B. */
+/* Converts a stored value into an integer for the linearizability checker. For
+ * example, "7.2" means write number 7, attempt 2, and becomes 7 * 256 + 2. */
 static uint64_t value_of(const char *text)
 {
     char *end;
@@ -310,9 +310,8 @@ void chaos_on_read_answered(void *self, size_t server_index,
     struct chaos_read *read = &chaos->reads[answer->read_id % CHAOS_READS];
 
     if (read->read_id != answer->read_id) {
-        /* This answer is for an old read, whose record in chaos->reads has been
-         * overwritten. Without the record, the answer cannot be checked for
-         * staleness. */
+        /* Ignore this late answer. A newer read has reused its slot, so the key
+         * and start time needed to check the answer are gone. */
         return;
     }
     read->read_id = 0;

@@ -195,14 +195,12 @@ static bool step_isolated_change(struct chaos *chaos)
 
 /* ---- Delayed leadership transfers ---------------------------------------- */
 
-/* Starts a sequence of faults that tests for stale reads after a failed
- * leadership transfer (Raft dissertation, section 6.4):
- * 1. The leader sends TimeoutNow, which tells a follower to start an election.
- * 2. That message is delayed until the leader has abandoned the transfer.
- * 3. The follower is elected, without the old leader's knowledge.
+/* Starts a test for stale reads after a failed leadership transfer (Raft
+ * dissertation, section 6.4). The TimeoutNow message is delayed until the
+ * leader abandons the transfer.
  *
- * The old leader must not serve reads on its own now, because its data may be
- * stale. */
+ * The follower can then be elected before the old leader's lease expires. So
+ * the old leader must not use that lease to serve reads. */
 static void start_late_transfer(struct chaos *chaos, size_t leader)
 {
     const size_t other = pick_other(chaos, leader);
@@ -256,9 +254,8 @@ static void start_lease(struct chaos *chaos, size_t leader)
     }
 }
 
-/* Cuts the leader's outgoing links, to force an election. May also restart a
- * follower, to test that it still refuses to vote while the leader's lease is
- * valid. */
+/* Cuts the leader's outgoing links, to force an election. Sometimes also
+ * restarts another server. */
 static void mute_leader(struct chaos *chaos)
 {
     struct chaos_fault_script *fault_script = &chaos->fault_script;

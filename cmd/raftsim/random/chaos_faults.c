@@ -199,8 +199,9 @@ static void crash_some_server(struct chaos *chaos, size_t server_index)
         if (servers[i].node != NULL && (is_receiving_snapshot(&servers[i]) ||
                                         writes_config(&servers[i]))) {
             chaos_crash(chaos, i);
-            /* In 80% of cases, restart the crashed server immediately. It may
-             * then receive snapshot chunks that were sent before the crash. */
+            /* Usually restart the server at once, while messages to it are
+             * still in flight. That tests, for example, how it handles the rest
+             * of a snapshot whose first chunks it has lost. */
             if (sim_random_chance(&chaos->random, 800)) {
                 chaos_restart(chaos, i);
             }
@@ -250,8 +251,8 @@ void chaos_fault(struct chaos *chaos)
     }
     const uint64_t kind = kinds + sim_random_below(&chaos->random, 15 - kinds);
 
-    /* The --up-to flag can turn off Raft features, such as snapshots. If the
-     * chosen fault needs a disabled feature, inject a crash, a pause or a disk
+    /* The user can limit the test to some of Raft's features (--up-to). If the
+     * chosen fault needs an excluded feature, inject a crash, a pause or a disk
      * fault instead. */
     if ((kind >= 3 && kind <= 4 && chaos->plan->up_to > UP_TO_MEMBERS) ||
         (kind >= 5 && kind <= 8 && chaos->plan->up_to > UP_TO_ALL) ||

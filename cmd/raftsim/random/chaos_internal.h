@@ -88,9 +88,9 @@ struct chaos_profile {
     /* If true, successive membership changes resize the cluster to 1, 3, 5 and
      * 2 members, and then repeat. If false, they choose random members. */
     bool vary_cluster_size;
-    /* True if this run stresses leader leases, which let a leader serve reads
-     * without contacting its followers. Servers get very different election
-     * timeouts, so that an election could start before a lease expires. */
+    /* True if this run tries to trick a leader into serving stale reads under
+     * its lease. To do so, it gives some servers very short election timeouts
+     * and others very long ones. */
     bool leases;
 };
 
@@ -108,13 +108,14 @@ enum fault_script_kind {
     /* Delay AppendEntries messages on their way to a follower. Deliver them
      * while the follower is storing a snapshot that covers the same entries. */
     FAULT_SCRIPT_SNAPSHOT_RACE,
-    /* A partitioned leader starts a membership change. */
+    /* A test that partitions the leader just after it starts a membership
+     * change. */
     FAULT_SCRIPT_ISOLATED_CHANGE,
     /* Delay the message that hands leadership to a follower, until the leader
      * has given up on the transfer. */
     FAULT_SCRIPT_LATE_TRANSFER,
-    /* Cut off the leader until a new one is elected. Then send a read to the
-     * old leader, which must not answer with stale data. */
+    /* A test of leader leases. It isolates the leader until another is elected,
+     * and then checks that the old leader serves no stale reads. */
     FAULT_SCRIPT_LEASE
 };
 
@@ -125,9 +126,9 @@ struct chaos_fault_script {
      * leader. For example, it is the follower that receives a snapshot, or that
      * takes over as leader. */
     size_t other;
-    /* Some tests isolate the leader, and let the other servers move on without
-     * it. The isolation ends after a new leader has applied its log up to this
-     * index. */
+    /* The log index that a new leader must apply before the test reconnects the
+     * old leader. Depending on the test, it is the index of a client write or
+     * of a membership change. */
     raft_index index;
     bool leader_is_muted; /* True once the leader's outgoing links are cut. */
     /* True once the leader has been made to take a snapshot, which it will send
@@ -171,9 +172,8 @@ struct chaos {
     struct chaos_delayed_message delayed[CHAOS_MAX_DELAYED];
     size_t delayed_count;
     struct chaos_fault_script fault_script;
-    /* Some runs resize the cluster to 1, 3, 5 and 2 members in turn. This
-     * counts the resizes started so far, and so gives the position in that
-     * cycle. */
+    /* The number of cluster resizes started so far. It selects the next cluster
+     * size from a fixed, repeating list. */
     size_t size_changes_begun;
     struct history *history;
     struct chaos_totals totals; /* the event counts of this run */

@@ -6,9 +6,9 @@
 
 /* ---- Starting membership changes and snapshots --------------------------- */
 
-/* Chooses random members for the next membership change. Successive changes
- * resize the cluster to 1, 3, 5 and 2 members. The current leader is left out
- * if possible, to test a leader that manages its own removal. */
+/* Picks random servers for the next membership change, taking their number from
+ * `sizes` in rotation. Leaves out the leader if possible, to test a leader that
+ * removes itself. */
 static driver_server_set draw_next_size(struct chaos *chaos, size_t leader)
 {
     static const size_t sizes[] = {1, 3, 5, 2};
@@ -158,8 +158,8 @@ static bool has_learners_to_come(const struct raft_config *config,
         has_learner = has_learner || !(member->in_old || member->in_new);
         has_all = has_all && (servers >> (member->id - 1) & 1u) != 0;
     }
-    /* Be cautious: trust the group only if it contains every member, or if
-     * there are no learners. */
+    /* Promoting a learner to voter can raise the number of votes needed. Assume
+     * that `servers` would then fall short, unless it includes every member. */
     return has_learner && !has_all;
 }
 
@@ -204,9 +204,9 @@ bool chaos_may_be_disrupted(const struct chaos *chaos)
 {
     const struct raft_options *options = &chaos->settings.options;
 
-    /* There are two defenses. One is PreVote. The other is to ignore vote
-     * requests while a leader is active, which takes both `stickiness` and
-     * check_quorum. */
+    /* A removed server can depose leaders by requesting votes. PreVote prevents
+     * that. So does CheckQuorum combined with `stickiness`, which makes servers
+     * ignore vote requests while they have a leader. */
     return chaos->profile.change > 0 && !options->pre_vote &&
            !(options->stickiness && options->check_quorum);
 }

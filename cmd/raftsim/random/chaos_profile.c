@@ -45,10 +45,10 @@ static struct raft_options draw_options(struct sim_random *random)
         options.lease = options.stickiness && coin(random);
         draw_limits(random, &options);
         if (!options.no_op) {
-            /* Without a no-op entry, a new leader needs a client write to
-             * commit older entries. If those entries already fill the limit on
-             * uncommitted bytes, it would reject every write forever. So remove
-             * the limit. */
+            /* This run has turned off the no-op entry that new leaders append.
+             * Remove the limit on uncommitted bytes too, or a new leader could
+             * get stuck. It needs a write to commit old entries, but would
+             * reject writes while those entries fill the limit. */
             options.max_uncommitted_bytes = 0;
         }
         return options;
@@ -121,9 +121,9 @@ static void draw_leases(struct chaos *chaos)
 {
     struct cluster_settings *s = &chaos->settings;
 
-    /* docs/mutants.md lists which random seed exposes which bug. Lease tests
-     * use a separate random generator, because extra draws from the main one
-     * would make that list wrong. */
+    /* Choices about leader leases use their own random generator. Using the
+     * main one would change what every seed does, and docs/mutants.md lists
+     * seeds that reproduce specific bugs. */
     chaos->lease_random.state = ~chaos->plan->seed;
     s->options.max_promise_ticks = 0;
     chaos->profile.leases =

@@ -334,18 +334,16 @@ static bool find_followers(const struct chaos *chaos, driver_server_set all,
     return count == 2;
 }
 
-/* Checks that a follower with a bad connection cannot depose the leader.
- * Suppose that S2 can reach only S3, another follower. S2 times out and asks S3
- * for a vote, but the leader must stay in office.
- *
- * That is guaranteed only with PreVote, and only if servers ignore vote
- * requests while a leader is active (`stickiness`). Otherwise the check is
- * skipped. */
+/* Checks that a follower with a bad connection cannot depose the leader. The
+ * test lets one follower reach only a second follower, which it then asks for a
+ * vote. */
 static void try_partial_partition(struct chaos *chaos, driver_server_set all)
 {
     const struct raft_options *options = &chaos->settings.options;
     size_t followers[2];
 
+    /* Protecting the leader takes two options: PreVote, and `stickiness`, which
+     * makes servers ignore vote requests while they have a leader. */
     if (!options->pre_vote || !options->stickiness ||
         !find_followers(chaos, all, followers)) {
         return;
@@ -385,12 +383,13 @@ static void try_slow_disks(struct chaos *chaos, driver_server_set all)
     const int leader = chaos_leader(chaos, all);
     const driver_server_set others = leader < 0 ? 0 : all & ~(1u << leader);
 
-    /* A new leader can be expected only if PreVote is on and the surviving
-     * servers form a quorum. Also skip runs that test leader leases, because
-     * their very short election timeouts would keep expiring during a slow
-     * write. */
+    /* This test crashes the leader and expects a new one despite slow disks.
+     * That takes PreVote, and a quorum of other servers. */
     if (!chaos->settings.options.pre_vote || chaos->profile.leases ||
         !chaos_is_quorum(chaos, others)) {
+        /* Runs that test leader leases cannot take part. Their very short
+         * election timeouts would keep expiring while a slow disk saves a
+         * vote. */
         return;
     }
     driver_mark(&chaos->driver, "the leader crashes while disks are slow");

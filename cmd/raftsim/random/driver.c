@@ -301,12 +301,8 @@ enum raft_error driver_publish(struct driver *driver, size_t server_index)
 
 /* ---- Events that control the simulated disks and state machines ---------- */
 
-/* Sets when the server's disk writes complete. If `manual` is true, a write
- * waits until driver_persist() is called. Otherwise a write takes slow_ticks
- * ticks.
- *
- * Switching to immediate writes (not manual, 0 ticks) also completes all
- * pending writes. */
+/* Controls how long the server's disk writes take. If `manual` is true, each
+ * write waits for driver_persist(). Otherwise it takes slow_ticks ticks. */
 static void set_disk(struct driver *driver, size_t server_index, bool manual,
                      uint32_t slow_ticks)
 {
@@ -315,6 +311,7 @@ static void set_disk(struct driver *driver, size_t server_index, bool manual,
     server->manual_disk = manual;
     server->manual_snapshots = false;
     server->disk_slow_ticks = slow_ticks;
+    /* If writes now take no time, complete those that are still pending. */
     if (!manual && slow_ticks == 0 && server->node != NULL) {
         (void)cluster_persist(driver->cluster, server_index,
                               server->disk.write_count);

@@ -14,10 +14,12 @@ enum { JOBS_MAX = 256 };
 
 enum job_outcome {
     JOB_PASSED = 1, /* the run passed; `totals` holds its counts */
-    /* The run failed, and the scenario file that reproduces it is not written
-     * yet. */
+    /* The run failed. The worker will now save a file that reproduces the
+     * failure, and then report again. */
     JOB_FAILED,
-    JOB_FAILURE_WRITTEN /* the failed run's scenario file has been written */
+    /* A worker's last report about a failure. The field file.path names the
+     * saved scenario file, or is empty if the worker crashed. */
+    JOB_FAILURE_WRITTEN
 };
 
 struct job_report {
@@ -51,10 +53,7 @@ int jobs_start(struct jobs *jobs, const struct random_search *search);
 
 /* Waits for the next result from any worker process. Returns 1 and sets *job
  * and *report if a result arrived. Returns 0 on a timeout or signal, and -1 if
- * all workers have exited.
- *
- * If a worker crashes, the report has the outcome JOB_FAILURE_WRITTEN and an
- * empty report->file.path. */
+ * all workers have exited. */
 int jobs_wait(struct jobs *jobs, int timeout_ms, struct job **job,
               struct job_report *report);
 

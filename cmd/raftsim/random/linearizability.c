@@ -112,16 +112,14 @@ size_t history_completed_count(const struct history *history)
 
 /* ---- Functions that work out when a key held each value ------------------ */
 
-/* A zone is a time interval that shows when a key held one value. It is
- * computed from the write that stored the value and the reads that returned
- * it. */
+/* Summarizes the write of one value and all reads that returned it. The
+ * interval between the two times below is called a zone. The key must have held
+ * the value at some point in the zone. */
 struct zone {
     uint64_t value;
-    /* The earliest time at which an operation that wrote or read `value`
-     * finished. */
+    /* The earliest end time of any write or read of `value`. */
     uint64_t first_end;
-    /* The latest time at which an operation that wrote or read `value`
-     * started. */
+    /* The latest start time of any write or read of `value`. */
     uint64_t last_begin;
 };
 
@@ -206,14 +204,14 @@ static struct zone zone_of(const struct history_operation *write,
 
 /* ---- Conflicting zones --------------------------------------------------- */
 
-/* Returns true if a key must have kept one value over a whole time interval
- * (`zone`). Suppose that a write of x=1 ends at time 3, and a read starting at
- * time 8 returns 1. Then x was 1 from time 3 to 8. */
+/* Returns true if the key must have held the value for this whole time
+ * interval, and false if one instant is enough. Gibbons and Korach call the
+ * first kind a "forward zone". */
 static bool is_forward(const struct zone *zone)
 {
-    /* Consider the write of one value and the reads that returned it. If one of
-     * these operations ended before another began, the key must have held that
-     * value for the whole time in between. */
+    /* Suppose that a write of x=1 ends at time 3, and a read that starts at
+     * time 8 returns 1. No value is written twice, so x was 1 the whole
+     * time. */
     return zone->first_end < zone->last_begin;
 }
 
@@ -243,21 +241,22 @@ static const struct zone *find_conflict(struct zone *zones, size_t count,
     qsort(zones, count, sizeof(*zones), by_left);
     for (size_t i = 0; i < count; i++) {
         const struct zone *zone = &zones[i];
-        /* The time by which this zone's value must have been written. */
+        /* The earliest time at which a write or read of this value finished.
+         * The value must have been stored by then. */
         const uint64_t reached =
             is_forward(zone) ? left_of(zone) : right_of(zone);
 
-        /* Suppose that `last` says "x was 1 from time 3 to 8". If `zone` shows
-         * that x was 2 at some moment in between, the history is not
+        /* The key had to keep one value throughout the time interval `last`. If
+         * it also held another value during that interval, the history is not
          * linearizable. */
         if (last != NULL && reached < right_of(last)) {
             *other = last;
             return zone;
         }
         if (is_forward(zone)) {
-            /* `zone` says something like "x was 1 from time 3 to 8". Check the
-             * remaining zones against this claim alone. They start at time 3 or
-             * later, and all earlier claims of this form ended by then. */
+            /* Remember this time interval, in which the key had to keep one
+             * value. Earlier intervals can be forgotten, because they ended
+             * before any unchecked interval starts. */
             last = zone;
         }
     }
@@ -317,9 +316,9 @@ static bool add_zone(struct check *check,
         }
     }
     if (write->outcome != HISTORY_REFUSED) {
-        /* A write that got no reply has an infinite end time. If a read
-         * returned its value, the write must precede that read. Otherwise it
-         * can be ordered last, where it affects nothing. */
+        /* Include writes that never got a reply, because a read may have seen
+         * them. If no read did, they cause no conflict: they could have taken
+         * effect after everything else. */
         check->zones[check->zone_count++] = zone_of(write, reads, read_count);
     }
     return true;

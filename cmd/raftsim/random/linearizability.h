@@ -24,12 +24,14 @@ struct history;
 struct history *history_create(void);
 void history_destroy(struct history *history); /* accepts NULL */
 
-/* These functions record the start of a write or a read, and return a number
- * that identifies the operation. A written value must be unique, and must not
- * be HISTORY_NONE. If a write never gets a response, it may take effect at any
- * later time, or never. */
+/* Records the start of a write, and returns an id for the operation. A write
+ * that never gets a response may take effect at any later time, or never.
+ *
+ * `value` must be unique, so that each read can be traced to one write. It must
+ * not be HISTORY_NONE, which means "key not found". */
 size_t history_invoke_write(struct history *history, uint64_t key,
                             uint64_t value);
+/* Records the start of a read, and returns an id for the operation. */
 size_t history_invoke_read(struct history *history, uint64_t key);
 
 /* Record that a write succeeded, or that it was rejected. If a read returns the

@@ -26,8 +26,8 @@ struct random_search {
  * coverage. It fails if some kind of fault, or some branch of a Raft rule,
  * never occurred. These constants define "large". */
 enum {
-    /* A test needs at least this many runs before it is expected to exercise
-     * every fault and Raft rule. */
+    /* With at least this many runs, a randomized test fails if some kind of
+     * fault or Raft rule was never exercised. */
     RANDOM_COVERAGE_MIN_RUNS = 1000,
     /* Short runs cannot be expected to exercise every fault and Raft rule. So
      * coverage is checked only if each run has at least this many inputs, such

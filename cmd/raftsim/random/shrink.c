@@ -139,9 +139,9 @@ static void remove_kinds(struct shrink *shrink, size_t words)
             first = shrink->omitted[k] ? k : first;
             count += shrink->omitted[k] ? 1 : 0;
         }
-        /* Try deleting all events that resemble event i, such as all reads. Do
-         * so only once per group, at its first event. Groups of four or fewer
-         * are left to a later pass, which deletes single events. */
+        /* Try deleting all `count` matching events at once. Do so only at the
+         * first match, to avoid repeating the attempt. Four or fewer events are
+         * left for a later pass. */
         if (first == i && count > 4) {
             (void)try_without_omitted(shrink);
         }
@@ -255,10 +255,9 @@ void shrink_write(const struct shrink *shrink, FILE *out)
     struct scenario_error error;
 
     for (size_t i = 0; i < shrink->best_count; i++) {
-        /* When raftsim tests a user's state machine, the output should also
-         * show what each client write contained. The user's code generates that
-         * data during the simulation, so run each scenario line before printing
-         * it. */
+        /* Replay this line, so that the plugin for a user's state machine can
+         * print the data of each client write. That data is generated during
+         * the run, and is not in the scenario. */
         if (cluster_plugin != NULL) {
             cluster_plugin->scenario_out = out;
             (void)player_step(player, &error);

@@ -82,9 +82,9 @@ static bool *find_elections(const struct shrink *shrink)
     return started_election;
 }
 
-/* Prepares a failing scenario for shrinking, by replacing each `tick` command
- * that starts an election with `timeout`. A `timeout` starts an election at any
- * time, so the ticks that ran down the election timer can then be deleted. */
+/* Makes a failing scenario easier to shorten. An election normally needs many
+ * `tick` commands to run down a timer. Replacing the last one with `timeout`,
+ * which expires the timer at once, makes the others unnecessary. */
 void shrink_prepare(struct shrink *shrink)
 {
     const size_t count = shrink->best_count;
@@ -97,9 +97,9 @@ void shrink_prepare(struct shrink *shrink)
         }
     }
     if (!shrink_try(shrink)) {
-        /* The bug disappeared when every `tick` that starts an election was
-         * replaced by `timeout`. Replace them one at a time instead, keeping
-         * each change that preserves the bug. */
+        /* With all the replacements above, the scenario no longer fails in the
+         * same way. Try them one at a time, and keep those that preserve the
+         * failure. */
         for (size_t i = count; i-- > 0 && shrink->best_count == count;) {
             if (started_election[i] && shrink->events_left > 0) {
                 convert_to_timeout(edit_candidate(shrink, i));

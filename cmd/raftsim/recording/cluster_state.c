@@ -77,9 +77,9 @@ static void capture_log(struct recording *recording, struct server_state *to,
             : unchanged_prefix_length(to, before, log_only_appended, server);
 
     if (before != NULL && same == before->entry_count) {
-        /* No entry has been removed or replaced since the previous copy of the
-         * log, so share that copy's array. Appending to the array is safe,
-         * because each copy has its own length. */
+        /* The log has at most grown since its previous copy, so reuse that
+         * copy's array. New entries go past the end of the previous copy, and
+         * cannot disturb it. */
         to->entries = before->entries;
         to->entry_capacity = before->entry_capacity;
     } else if (before != NULL && same == to->entry_count) {
@@ -208,9 +208,8 @@ static bool is_held(const struct cluster_state *now,
            (now->links[i].from != m->from || now->links[i].to != m->to)) {
         i++;
     }
-    /* now->links lists only the faulty links, which either delay or lose their
-     * messages. This message has not been lost, so if its link is listed, it is
-     * being delayed. */
+    /* A message in flight counts as delayed if its link is in the list of
+     * faulty links. */
     return i < now->link_count;
 }
 

@@ -37,9 +37,10 @@ struct cluster_state_link {
 struct cluster_state {
     size_t event_count; /* the number of scenario events played so far */
     uint64_t time;      /* simulated time, in ticks */
-    /* Where to find the status of the latest client write. This is the position
-     * of its proposal or result in recording->sim_events, counted from 1. It is
-     * 0 before the first write. */
+    /* Identifies the event that shows the status of the latest client write:
+     * its result if known, and otherwise its proposal. That event is
+     * recording->sim_events[client - 1]. The value is 0 before the first
+     * write. */
     size_t client;
     size_t server_count;
     struct server_state *servers;
@@ -63,19 +64,21 @@ struct cluster_state cluster_state_capture(struct recording *recording,
                                            const struct cluster *cluster,
                                            bool started);
 
-/* Fills in the `messages` field of a recorded cluster state with the messages
- * then in flight, oldest first. Ignores the first `since` messages that the
- * cluster ever sent; pass 0 to get all. */
+/* Fills in now->messages with the messages in flight, oldest first. Messages
+ * are numbered from 1 as they are sent, and only those numbered above `since`
+ * are included. */
 void cluster_state_find_messages(struct recording *recording,
                                  struct cluster_state *now, uint64_t since);
 
-/* Returns a copy of one server's current state. To save memory, it shares log
- * entries with `before`, the previous copy, which may be NULL.
- *
- * Set `log_only_appended` if no entry has been removed or replaced since that
- * copy. Set `started` once the scenario has started the cluster. */
+/* Returns a copy of one server's current state. To save memory, the result
+ * shares log entries with the previous copy, `before`, which may be NULL. */
 struct server_state cluster_state_capture_server(
     struct recording *recording, const struct server_state *before,
-    bool log_only_appended, const struct cluster_server *server, bool started);
+    /* Set log_only_appended if the log has lost or replaced no entry since the
+     * previous copy. */
+    bool log_only_appended, const struct cluster_server *server,
+    /* If false, a stopped server is shown as "not started" instead of
+     * "down". */
+    bool started);
 
 #endif

@@ -102,9 +102,8 @@ static bool strings_equal(const char *a, const char *b)
     return a == b || (a != NULL && b != NULL && strcmp(a, b) == 0);
 }
 
-/* Adds the outcome of a Raft rule, such as "vote granted", to the list shown to
- * the user. If the same outcome is already listed, only adds the server to
- * it. */
+/* Adds the outcome of a Raft rule, such as "vote granted", to the summary. If
+ * several servers had the same outcome, they share one item in the list. */
 static void add_rule(struct event_summary *event_summary,
                      const struct event_summary_rule *new)
 {
@@ -120,12 +119,13 @@ static void add_rule(struct event_summary *event_summary,
     event_summary->rules[event_summary->rule_count++] = *new;
 }
 
-/* Collects the Raft rules that explain how a server reacted to one message,
- * tick or request. Adds them to `event_summary` for display, except for a rule
- * that the scenario has disabled. */
+/* Adds to the summary the Raft rules that a server evaluated while handling one
+ * input. */
 static void add_rules(struct event_summary *event_summary,
                       struct recording *recording, const struct sim_event *step)
 {
+    /* A scenario can disable one Raft rule to show what goes wrong without it.
+     * That rule's outcome is forced, so leave it out of the summary. */
     const uint32_t disabled_rule = recording->settings.options.without.rule;
 
     for (size_t i = 0; i < step->rule_count; i++) {
