@@ -19,18 +19,20 @@
 
 typedef unsigned long long ull;
 
-/* Indexes for the copies of the user's state machine. Each simulated server has
- * one copy. Three reference copies, which never restart or load a snapshot,
- * establish the results that the servers must match. */
+/* The test keeps an array of copies of the user's state machine: one per
+ * simulated server, and then the three extra copies named here. The extra
+ * copies never restart or load a snapshot, so they show what the servers should
+ * output. */
 enum {
-    /* The state machine copy that supplies the expected results of apply(). All
-     * lower indexes belong to the servers' own copies. */
+    /* The reference copy of the state machine, whose apply() results all other
+     * copies must match. In the array, it follows the servers' copies. */
     COPY_FIRST = CLUSTER_MAX_SERVERS,
-    /* This copy repeats the same writes, to check that apply() is
-     * deterministic. */
+    /* A second reference copy of the state machine. Both get the same writes,
+     * so different results mean that apply() is not deterministic. */
     COPY_SECOND,
-    /* A state machine copy that is queried after every log entry. If its
-     * results from apply() then differ, a query has modified the state. */
+    /* The only reference copy of the state machine that is also queried. If its
+     * apply() results differ from those of COPY_FIRST, a query must have
+     * modified the state. */
     COPY_READ,
     COPY_COUNT
 };
@@ -56,8 +58,9 @@ struct step {
     uint64_t random;
     /* The encoded write, or empty if this log entry is not a client write. */
     struct bytes command;
-    /* The expected output of each user callback at this point in the log. Every
-     * server's output is compared with it. */
+    /* What the user's apply(), read() and wrong() produced at this log entry,
+     * on a copy of the state machine that never crashes. Every server must
+     * produce the same. */
     struct output output[OUTPUT_COUNT];
     struct bytes snapshot; /* the snapshot taken at this entry, if any */
 };
@@ -79,8 +82,8 @@ struct plugin_state {
     size_t step_count, step_capacity;
     uint64_t time_us;
     /* A snapshot that has been taken but not yet serialized, or NULL. We
-     * serialize it as late as possible, to test that the user's code really
-     * froze the state. If it did not, later writes show up in the snapshot. */
+     * serialize it as late as possible, to catch a state machine that lets
+     * later writes leak into its snapshots. */
     void *held;
     raft_index held_index;
     /* A copy of the user's state struct, used to check that a read-only
@@ -91,8 +94,9 @@ struct plugin_state {
 };
 
 static const struct trial *current_trial;
-/* The first number that rand() returns with seed 1. We use it to detect whether
- * the user's apply() has called rand(). */
+/* What rand() returns first after srand(1). We call srand(1) before the user's
+ * apply(), and rand() after it. Any other number means that apply() called
+ * rand() too. */
 static int first_rand;
 
 static uint64_t hash_of(uint64_t seed, const void *bytes, size_t count)
@@ -202,9 +206,8 @@ static const void *begin_read_only_call(struct plugin_state *plugin_state,
     struct machine_adapter *state = &copy_at(plugin_state, copy_index)->state;
     const void *user_state = machine_adapter_read(state);
 
-    /* machine_adapter_read() returned the state with a read lock held. The
-     * simulator has only one thread, so the state is safe to use without that
-     * lock. */
+    /* Release the lock that machine_adapter_read() took. We can go on using the
+     * state without it, because the simulator has only one thread. */
     machine_adapter_read_end(state);
     memcpy(plugin_state->before, user_state,
            check_unchanged ? current_trial->machine->state_bytes : 0);
@@ -228,9 +231,9 @@ static void end_read_only_call(struct plugin_state *plugin_state,
 
 /* ---- Writes and reads ---------------------------------------------------- */
 
-/* Checks that all replicas of the user's state machine agree on a callback's
- * output at log index `index`. A reference replica reports its output first,
- * and the others are compared with it. */
+/* Checks the output of the user's apply(), read() or wrong() at log index
+ * `index`. The first copy of the state machine to call it sets the expected
+ * output. Any other copy that disagrees fails the test. */
 static void compare_output(struct plugin_state *plugin_state, size_t copy_index,
                            raft_index index, int callback, struct output output)
 {
@@ -337,9 +340,9 @@ static void apply(struct plugin_state *plugin_state, size_t copy_index,
     struct server_reply reply = {0};
 
     memcpy(command_buffer, command->at, command->count);
-    /* The user's apply() must not call rand(), or servers would diverge. Seed
-     * the generator so that we know its next number. If that number is gone
-     * afterwards, apply() has taken it. */
+    /* The user's apply() must not call rand(), or servers would diverge. To
+     * check this, seed the generator now. After apply(), rand() must still
+     * return the first number of its sequence. */
     srand(1); /* NOLINT */
     plugin_state->running_callback = "apply()";
     (void)machine->apply(machine->self, index, &entry, &out, &applied, &reply);
@@ -360,11 +363,10 @@ static void apply(struct plugin_state *plugin_state, size_t copy_index,
                    output_of(reply.bytes, reply.byte_count));
 }
 
-/* Adds a record for the next log entry to plugin_state->steps.
+/* Adds the next log entry to plugin_state->steps. The user's code generates its
+ * write from the seed `random`, and the write gets the timestamp `time_us`.
  *
- * If `random` is 0, the entry has no write, like a no-op. Otherwise the user's
- * code generates a write from `random`, and the write gets the timestamp
- * `time_us`. */
+ * For an entry without a write, such as a no-op, pass 0 as the seed. */
 static void add_step_at(struct plugin_state *plugin_state, uint64_t random,
                         uint64_t time_us)
 {
@@ -419,9 +421,9 @@ static void on_applied(struct cluster_server *server, raft_index index,
     const bool is_new = index > plugin_state->step_count;
     const bool is_write = raft_is_command(entry->type);
 
-    /* The simulator's clients send only key-value commands, which the user's
-     * state machine would not understand. So when an entry is first applied,
-     * generate one of the user's own writes to stand in for it. */
+    /* The simulated log holds key-value commands, which the user's state
+     * machine would not understand. So generate a substitute write for each new
+     * entry. All servers then apply that same substitute. */
     while (index > plugin_state->step_count) {
         add_step(plugin_state,
                  is_write ? hash_of(server->cluster->settings.seed << 20,
@@ -501,9 +503,9 @@ static void on_saved(struct cluster_server *server, raft_index index)
 
     plugin_state->held = copy->machine.hold(copy->machine.self);
     plugin_state->held_index = index;
-    /* Check that taking the snapshot left the state unchanged. The exception is
-     * a user who freezes the state with a hold() callback. That callback may
-     * legitimately change the state, by updating reference counts. */
+    /* Check that taking the snapshot left the state unchanged. Skip this if the
+     * user supplies hold(), a callback that makes a cheap copy of the state.
+     * Sharing data with that copy may change reference counts in the state. */
     end_read_only_call(plugin_state, user_state,
                        current_trial->machine->hold == NULL);
     if (plugin_state->held == NULL) {
@@ -607,9 +609,9 @@ struct machine_plugin *trial_plugin_init(const struct trial *trial)
 
 enum { MINUTE = 60, HOUR = 60 * MINUTE, DAY = 24 * HOUR };
 
-/* Returns the next smaller age at which to test whether data expires. Ages are
- * in seconds. They fall a day at a time, then by hours, minutes and seconds,
- * because programs tend to choose round expiry times. */
+/* The test backdates its writes by many different ages, in seconds. Returns the
+ * next smaller age. The ages are round numbers, because programs tend to expire
+ * data after a round number of days, hours, minutes or seconds. */
 static int next_age(int age)
 {
     if (age > 2 * DAY) {
@@ -628,9 +630,9 @@ static uint64_t hash_reads(struct plugin_state *plugin_state, uint64_t hash)
         begin_read_only_call(plugin_state, COPY_FIRST, "read()", false);
     char answer[REPLICA_ANSWER_BYTES + GUARD_BYTES];
 
-    /* trial.c varies the time zone to check that apply() ignores it. But read()
-     * cannot change the state, so it may use local time. Switch to UTC, so that
-     * a correct read() always gives the same output. */
+    /* The user's read() callback is allowed to print local times. Switch to UTC
+     * first, so that its output is the same whichever time zone is being
+     * tested. */
     (void)setenv("TZ", "UTC0", 1);
     tzset();
     for (uint64_t i = 0; i < 100 && current_trial->read != NULL; i++) {
@@ -649,12 +651,12 @@ struct trial_hashes trial_plugin_run_standalone(time_t last_write)
         plugin_state_of(&(struct cluster){.checker = checker_create()});
     uint64_t hash = 0;
 
-    /* Backdate the writes, to catch a state machine that expires data by the
-     * real clock. Suppose that it keeps data for an hour. A write dated an hour
-     * before `last_write` then expires at `last_write`, so runs before and
-     * after that time give different results.
+    /* Give the writes old timestamps, to catch code that expires data by the
+     * real clock. Suppose that data lasts an hour, and a write is just under an
+     * hour old. Its data is alive now, but gone when the test is repeated
+     * seconds later.
      *
-     * We do not know the real expiry time, so try many. */
+     * We do not know how long the user's data lasts, so try many ages. */
     for (int age = 366 * DAY; age >= 0; age = next_age(age)) {
         const int64_t second = last_write > age ? last_write - age : 0;
 

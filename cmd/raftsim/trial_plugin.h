@@ -15,10 +15,8 @@
 /* Returns a simulator plugin that tests the user's state machine. The plugin is
  * statically allocated, and `trial` must stay valid while it is in use.
  *
- * The caller must fill in three of the plugin's fields:
- *   fails_precheck  a check to run before the simulations
- *   verdict         the message to print if no failure is found
- *   program         the program's name */
+ * The caller must still set the plugin's fields `fails_precheck`, `verdict` and
+ * `program` (see machine_plugin.h). */
 struct machine_plugin *trial_plugin_init(const struct trial *trial);
 
 struct trial_hashes {
@@ -29,11 +27,11 @@ struct trial_hashes {
 };
 
 /* Applies a fixed series of writes to the user's state machine, without a
- * cluster, and returns hashes of the outcome. The writes are dated up to the
- * time `last_write`.
+ * cluster, and returns hashes of the outcome. `last_write` is the timestamp of
+ * the newest write.
  *
- * Call this once before that time and once after. Different hashes show that
- * the state machine reads the real clock.
+ * The same argument must always give the same hashes, unless the state machine
+ * reads the real clock.
  *
  * Make each call in a new child process, because it leaks memory and leaves the
  * time zone set to UTC. */

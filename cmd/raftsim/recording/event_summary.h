@@ -12,7 +12,8 @@
 
 struct event_summary_rule {
     enum raft_rule rule;
-    /* True if the condition of `rule` held when it was evaluated. */
+    /* Many Raft rules have the form "if X, then do Y". True if the server found
+     * that X held, or if the rule has no "if". */
     bool taken;
     /* A sentence that explains the server's decision with concrete values, or
      * NULL. For example: "rejected: S4 has no entry 2." */

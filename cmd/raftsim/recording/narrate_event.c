@@ -182,9 +182,9 @@ size_t narrate_event(struct recording *recording,
         arena_calloc(&recording->arena, 1, sizeof(*narration));
     const struct sim_event *sim_events = &recording->sim_events[event->first];
 
-    /* This loop moves client proposals to the front, so that the text never
-     * says "committed" before "proposed". A proposal is recorded only when the
-     * call to propose it returns, which is after its immediate effects. */
+    /* Describe new client writes first. A write is recorded after its immediate
+     * effects, so the text could otherwise say that an entry is committed
+     * before it is appended. */
     for (size_t i = 0; i < event->count; i++) {
         if (sim_events[i].what == SIM_PROPOSED) {
             narrate_sim_event(narration, &sim_events[i]);

@@ -114,16 +114,16 @@ static server_set holders_of(const struct cluster_state *now,
     return servers;
 }
 
-/* Returns true if the server is a leader that cannot get its last entry onto a
- * majority. A voter counts towards the majority if it already has the entry, or
- * if the leader can reach it.
+/* Returns true if the server is a leader that reaches too few voters to commit
+ * its last entry.
  *
- * Only the simple case is detected: the entry is from the leader's own term,
- * and there is no joint consensus. */
+ * Always returns false during joint consensus, or if that entry is from an
+ * earlier term. */
 static bool is_stuck(const struct cluster_state *now, size_t server_index)
 {
     const struct server_state *leader = &now->servers[server_index];
 
+    /* A voter that already has the entry counts, even if it is unreachable. */
     return leader->role == SERVER_ROLE_LEADER && leader->new_voters == 0 &&
            leader->entry_count > leader->commit_index &&
            leader->last_term == leader->current_term &&

@@ -53,8 +53,9 @@ static void add_values(struct recording *recording, struct question *question)
 static void add_numbers(struct recording *recording, struct question *question,
                         uint64_t right)
 {
-    /* Vary how many choices are smaller than the correct one, so that its
-     * position does not give it away. */
+    /* How many of the wrong choices are smaller than the correct number. The
+     * choices are shown sorted, so a fixed count would always put the correct
+     * one in the same place. */
     const uint64_t less = 1 + question->revealed_at % 2;
     /* Start with the number just above the correct answer. Students often make
      * that mistake, so it should always be a choice. */
@@ -71,8 +72,9 @@ static void add_numbers(struct recording *recording, struct question *question,
 static void add_texts(struct recording *recording, struct question *question,
                       const char *field)
 {
-    /* Each row names what a quiz question asks about, and then lists three
-     * possible answers. */
+    /* Spare choices, for filling up a multiple-choice question. Each entry is a
+     * question's topic, such as a server's role, followed by three plausible
+     * values. */
     static const char *const possible[][4] = {
         {"role", "follower", "leader", "candidate"},
         {"read", "1", "pending", "refused"},
@@ -146,9 +148,9 @@ static void complete_question(struct recording *recording,
         strcpy(right, "none");
     }
     if (question->answer_count > 2) {
-        /* The question already has some choices, guessed before the answer was
-         * known. Keep only the first two. The limit is four, and we need room
-         * for the correct answer and one more wrong one. */
+        /* A question has at most four choices, and quiz_scan() has already
+         * added some. Keep two of them, to leave room for the correct answer
+         * and a wrong one close to it. */
         question->answer_count = 2;
     }
     const char *const field = strchr(what, '.') + 1;
@@ -163,9 +165,9 @@ static void complete_question(struct recording *recording,
     }
     qsort(question->answers, question->answer_count,
           sizeof(question->answers[0]), compare_answers);
+    /* Find the correct answer's position among the choices, counted from 1. */
     while (strcmp(question->answers[question->right++], right) != 0) {
-        /* This loop sets question->right to the correct answer's position among
-         * the choices, counted from 1. */
+        /* The loop condition does all the work. */
     }
     question->what = recording_strdup(recording, what);
     quiz_format_question(recording, question);

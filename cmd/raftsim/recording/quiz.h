@@ -66,9 +66,11 @@ void quiz_scan(struct recording *recording);
 void quiz_format_question(struct recording *recording,
                           struct question *question);
 
-/* Returns the key that picks the quiz choice at index `answer`. Normally the
- * keys are '1', '2' and so on. If all choices are single digits, each is its
- * own key: the choices 4 and 5 have the keys '4' and '5'. */
+/* Returns the character that the user types to pick the choice at index
+ * `answer`. Normally that is '1' for the first choice, '2' for the second, and
+ * so on.
+ *
+ * If all choices are single digits, the user types the digit itself. */
 char quiz_answer_key(const struct question *question, size_t answer);
 
 /* Returns true if the scenario asks a question right after the given event. */

@@ -3,11 +3,9 @@
  * quiz_text.c - puts quiz questions and their answers into English, by filling
  * in sentence templates.
  *
- * A question asks for one field of a server. For example, "S1.match[S2]" asks
- * for the matchIndex that S1 keeps for S2. The placeholders in a template are:
- *   @  the server (S1)
- *   #  the text in brackets (S2)
- *   *  the answer */
+ * In a template, "@" stands for the server that the question is about, and "*"
+ * stands for the answer. Some questions also name a follower or a key, for
+ * which "#" stands. */
 #include <string.h>
 
 #include "cmd/raftsim/recording/recording.h"
@@ -58,8 +56,8 @@ static const struct {
     const char *field;
     const char *answer;
     const char *says;
-    /* The sentence to show when the quiz reveals that `answer` was the correct
-     * choice. NULL selects the question's usual sentence. */
+    /* A sentence that announces this answer as the correct one, or NULL to use
+     * the general template in fields[]. */
     const char *solution_text;
 } answers[] = {
     {"role", "leader", "a leader", NULL},
@@ -93,9 +91,8 @@ static bool is_field(const char *what, const char *field)
            strncmp(dot, field, strlen(field)) == 0;
 }
 
-/* Fills in the sentence template `text`. Suppose that `what` is "S1.match[S2]"
- * and `answer` is "4". Then the template "@ has * for #" becomes "S1 has 4 for
- * S2". */
+/* Returns the sentence template `text` with its placeholders filled in. `what`
+ * is the subject of the quiz question, such as "S1.match[S2]". */
 static const char *fill_template(struct recording *recording, const char *text,
                                  const char *what, const char *answer)
 {
@@ -103,8 +100,10 @@ static const char *fill_template(struct recording *recording, const char *text,
 
     for (; *text != '\0'; text++) {
         if (*text == '@') {
+            /* Insert the server's name: "S1" in "S1.match[S2]". */
             fprintf(out, "%.*s", (int)strcspn(what, "."), what);
         } else if (*text == '#') {
+            /* Insert the text in brackets: "S2" in "S1.match[S2]". */
             const char *argument = strchr(what, '[') + 1;
 
             fprintf(out, "%.*s", (int)strlen(argument) - 1, argument);

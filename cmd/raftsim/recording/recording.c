@@ -172,8 +172,8 @@ static bool is_spontaneous(const struct sim_event *step)
         const enum raft_rule rule = step->rules[i].rule;
 
         if (rule == ALL_2) {
-            /* The server evaluated rule ALL_2 ("does this message have a higher
-             * term?"), so its input was a message. */
+            /* The input was a message, not a timeout or a client request. Only
+             * a message makes a server check for a higher term (rule ALL_2). */
             return false;
         }
         if (step->rules[i].taken &&
@@ -463,9 +463,9 @@ void recording_advance(struct recording *recording, uint64_t ticks)
              * any commentary or headings after it. */
             line--;
         }
-        /* Refresh our pointer to the scenario's last `run` command. The
-         * scenario may have been edited to run longer, for example from `run
-         * 20` to `run 30`, which replaces that command. */
+        /* Point to the current version of the `run` command. Editing the
+         * scenario parses that command again, so our old pointer may refer to
+         * an outdated copy. */
         last->event = line;
         recording->result =
             player_extend_run(recording->player, ticks, &recording->error);

@@ -99,9 +99,9 @@ struct recording {
     size_t sim_event_capacity;
     size_t message_capacity;
     size_t leader_change_capacity;
-    /* Where to find the status of the latest client write. This is the position
-     * of its proposal or result in sim_events, counted from 1. It is 0 before
-     * the first write. */
+    /* The latest news about the client's last write is sim_events[client - 1].
+     * That is the write's result if there is one yet, and otherwise its
+     * proposal. 0 if there has been no write. */
     size_t client;
     /* The most recent scenario line that sent client writes. */
     struct scenario_event put;
@@ -128,12 +128,10 @@ struct recording {
  * with recording_free(). Never returns NULL. The `result` field says whether
  * the scenario succeeded. */
 struct recording *recording_create(const struct scenario *scenario);
-/* Keeps the simulation running for `ticks` more ticks, and records what
- * happens. Does nothing if the scenario has already failed.
+/* Lets the scenario's final `run` command continue for `ticks` more ticks, and
+ * records what happens. Does nothing if the scenario has failed.
  *
- * The scenario's last command must have the form `run 20 delay=2` (run for 20
- * ticks, with a message delay of 2). The extra ticks are recorded as part of
- * that command. */
+ * The scenario must end with a command of the form `run TICKS delay=DELAY`. */
 void recording_advance(struct recording *recording, uint64_t ticks);
 /* Plays and records the lines that have been added to the scenario since it was
  * last played. */

@@ -56,9 +56,9 @@ static void explain_outdated_log(const struct step_view *step_view)
                   step_view->after->last_term);
 }
 
-/* Prints where the candidate's log and the voter's log end, to explain why the
- * candidate's is up to date. Prints nothing if both end with the same index and
- * term. */
+/* Explains why a voter finds a candidate's log up to date, by printing where
+ * each of the two logs ends. Prints nothing if both logs end with the same
+ * index and term. */
 static void explain_up_to_date_log(const struct step_view *step_view)
 {
     const struct raft_request_vote *rv = &step_view->message->request_vote;

@@ -122,11 +122,11 @@ static size_t print_wrapped(FILE *out, size_t column, const char *text)
     return column;
 }
 
-/* rules[i] in the summary names a Raft rule, and says whether its condition
- * held. Returns all servers that got this result for this rule.
+/* Returns all servers that evaluated the same Raft rule as
+ * event_summary->rules[i], with the same outcome.
  *
- * If an earlier element has the same rule and result, returns the empty set, to
- * avoid printing them twice. */
+ * To avoid printing duplicates, only the first `i` with that rule and outcome
+ * gets these servers. Later ones get the empty set. */
 static server_set servers_of(const struct event_summary *event_summary,
                              size_t i)
 {

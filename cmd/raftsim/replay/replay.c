@@ -13,9 +13,9 @@
 #include "cmd/raftsim/cluster/sim_memory.h"
 
 #define NEVER UINT64_MAX
-/* A flag in the top bit of an event's timestamp. It marks the arrival of a
- * message whose sending has not been replayed yet. Marked events sort after all
- * others. */
+/* Events are replayed in timestamp order. Setting this top bit makes a
+ * timestamp huge, and so postpones its event. We use it to keep a message from
+ * arriving before it is sent. */
 #define WAITS_FOR_SENDER (1ull << 63)
 
 /* The earliest event in one server's trace that has not been replayed yet. */
@@ -62,19 +62,17 @@ static size_t choose_next_server(const struct replay *replay,
     for (size_t s = 0; s < replay->server_count; s++) {
         uint64_t us = next[s].time_us + next[s].clock_lag_us;
 
-        /* A message must be sent before it is received. If this server's next
-         * event receives a message whose sending is not yet replayed, let the
-         * other servers go first. The flag does that by making the timestamp
-         * huge. */
+        /* A message must be sent before it is received. If this server is about
+         * to receive a message that its sender has yet to send, postpone the
+         * event by giving it a huge timestamp. */
         for (size_t from = 0; from < replay->server_count; from++) {
             us |= replay->servers[from].id == next[s].from &&
                           next[from].time_us <= next[s].sent_us
                       ? WAITS_FOR_SENDER
                       : 0;
         }
-        /* Pick the server whose next event has the lowest timestamp. Even a
-         * timestamp with the WAITS_FOR_SENDER flag is below NEVER, so some
-         * server is picked as long as any event is left. */
+        /* Pick the server whose next event is earliest. Postponed events count
+         * too, so some server is always picked while any event is left. */
         if (next[s].time_us != NEVER && us < *time_us) {
             first = s;
             *time_us = us;
@@ -109,9 +107,9 @@ static void merge_traces(struct replay *replay)
          * than the previous event's. Never let the replay's time go
          * backward. */
         now_us = time_us > now_us ? time_us : now_us;
-        /* Estimate how slow this server's clock is: the replay's current time,
-         * minus the time that the server recorded for this event. This lag is
-         * added to the server's next timestamp. */
+        /* If this event is replayed later than its own timestamp says, the
+         * server's clock must be slow. Remember by how much, so that we can
+         * correct the time of its next event. */
         next[s].clock_lag_us = now_us - next[s].time_us;
         (void)traced_server_next(t);
         replay->order = sim_grow(replay->order, ++replay->position, &capacity,
@@ -123,9 +121,9 @@ static void merge_traces(struct replay *replay)
                             before.current_term != after.current_term};
         replay->passed[s]++;
         peek_next_event(&next[s], t);
-        /* The replay should not end with every server down, but each server's
-         * final event is a shutdown. So move the end of the replay to this
-         * event only if its server has more events to come. */
+        /* Every trace ends with its server stopping. Leave trailing stops out
+         * of the event count, so that the replay does not end with all servers
+         * down. */
         if (next[s].time_us != NEVER) {
             replay->event_count = replay->position;
         }

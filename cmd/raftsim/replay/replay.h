@@ -14,9 +14,10 @@
 
 enum { REPLAY_MAX_SERVERS = 9, REPLAY_MAX_IDS = 32, REPLAY_ERROR_BYTES = 512 };
 
-/* A position in a trace, which is the recorded sequence of one server's inputs.
- * A position that also stores the server's Raft state is called a checkpoint.
- * Checkpoints make it possible to rewind. */
+/* How far one server's recorded trace has been replayed.
+ *
+ * The same struct serves as a checkpoint, a saved point that the replay can
+ * rewind to. A checkpoint also holds a copy of the server's Raft state. */
 struct trace_position {
     size_t event; /* number of events replayed so far */
     /* What the server's clock showed at the last replayed event, in
@@ -27,9 +28,9 @@ struct trace_position {
     size_t part;
     size_t offset; /* The byte offset of the next record in its trace file. */
     size_t block_count;
-    /* For a checkpoint, the server's saved Raft state. The state's bytes are
-     * split into blocks, so that checkpoints can share equal blocks to save
-     * memory. This array lists the blocks' ids in traced_server.images. */
+    /* The server's saved Raft state, if this position is one to rewind to. Each
+     * element is the id of one block of bytes. The bytes are in
+     * traced_server.images, which stores equal blocks only once. */
     uint32_t *blocks;
 };
 

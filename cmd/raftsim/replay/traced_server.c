@@ -142,10 +142,9 @@ struct raft_status traced_server_status(const struct traced_server *t)
 
 size_t traced_server_peek(struct traced_server *t)
 {
-    /* Find the next trace record that can be replayed. If the server is down,
-     * for example after a replay error, only a full copy of its state can
-     * restart it. Every trace file begins with a full copy, so skip to the next
-     * file if necessary. */
+    /* Find the next record to replay. If the replayed server is down, it needs
+     * a record that holds its complete state. Every trace file begins with one,
+     * so try the next file. */
     for (; t->at.part < t->part_count; t->at.part++, t->at.offset = 0) {
         const struct trace_buffer *part = &t->parts[t->at.part];
         const size_t used = trace_decode_record(part->bytes + t->at.offset,

@@ -18,9 +18,11 @@ enum { PARSE_MAX_TERMS = 64 };
 struct term_list {
     size_t count;
     raft_term terms[PARSE_MAX_TERMS];
-    /* The contents of each log entry, or NULL if only its term was given. In
-     * the log "1,4:x=7,5", the second entry has term 4 and contents "x=7". Each
-     * pointer points into the parsed string, so stop at the next comma. */
+    /* The contents of each log entry, or NULL if only its term was given. For
+     * the entry "4:x=7", the contents are "x=7".
+     *
+     * These point into the original comma-separated list, so each ends at a
+     * comma or a NUL. */
     const char *words[PARSE_MAX_TERMS];
 };
 

@@ -59,9 +59,8 @@ static enum player_result check_write(struct player *player, const char *word)
                               "a key may be at most %d bytes long",
                               KV_MAX_KEY_BYTES);
     }
-    /* Only the key's length needs checking. A value cannot be too long, because
-     * the size limit for a whole scenario file is below the limit for a
-     * value. */
+    /* The value needs no length check. Values may be up to 1 MiB, and the whole
+     * scenario file is no larger than that. */
     return PLAYER_OK;
 }
 

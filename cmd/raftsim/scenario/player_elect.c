@@ -54,9 +54,10 @@ static bool is_vote(const struct raft_message *message)
            message->type == RAFT_REQUEST_VOTE_RESULT;
 }
 
-/* Returns true if the message is between the candidate and a server in
- * election->voters, in either direction. If `others` is true, that server must
- * instead be outside election->voters. */
+/* Returns true if the message travels between the candidate and a peer, in
+ * either direction. With `others` false, the peer must be one of the election's
+ * voters. With `others` true, it must be a server that the election leaves
+ * out. */
 static bool is_between_candidate_and_voter(const struct election *election,
                                            const struct raft_message *message,
                                            bool others)
@@ -145,10 +146,11 @@ static void exchange_heartbeats(struct player *player,
     }
 }
 
-/* Drops messages so that an election ends as the scenario demands. With
- * `votes_only`, drops the candidate's vote requests, so that it loses.
- * Otherwise drops all messages between the candidate and the servers outside
- * election->voters. */
+/* Drops some of the candidate's messages in flight.
+ *
+ * With `votes_only`, drops its vote requests, so that it loses this election.
+ * Otherwise drops its messages to and from servers that the scenario left out,
+ * as `elect S1 votes=S2` leaves out S3. */
 static void drop_messages(struct player *player,
                           const struct election *election, bool votes_only)
 {
@@ -195,9 +197,9 @@ static void expire_stickiness(struct player *player,
     }
 }
 
-/* Makes the candidate time out and request votes. A scenario may ask for a
- * specific term, as in `elect S1 term=3`. The candidate then keeps timing out
- * until it wins or reaches that term. */
+/* Makes the candidate time out and request votes. If the scenario names a term,
+ * as in `elect S1 term=3`, holds further elections to reach that term. Stops
+ * early if the candidate becomes leader sooner. */
 static enum player_result campaign(struct player *player,
                                    const struct election *election)
 {
@@ -214,8 +216,9 @@ static enum player_result campaign(struct player *player,
         }
         if (!player->settings.options.pre_vote &&
             player_term(player, election->server_index) < election->term) {
-            /* The scenario wants the candidate to win in a later term, so make
-             * this election fail. */
+            /* The candidate's term is still below the one that the scenario
+             * wants it to win. Make this election fail, so that the next
+             * timeout raises the term. */
             drop_messages(player, election, true);
             continue;
         }

@@ -47,9 +47,9 @@ enum player_result player_do_change(struct player *player)
     }
     const char *previous_request = player->requested_members[server_index];
 
-    /* Record the requested members before starting the membership change. The
-     * change may finish at once, and the report of its result names these
-     * members. */
+    /* Save the requested members before starting the membership change. It may
+     * finish during the call below, and we need this list to report its
+     * result. */
     player->requested_members[server_index] = event->words[1];
 
     const enum raft_error error = cluster_change_membership(

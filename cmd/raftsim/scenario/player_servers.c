@@ -43,14 +43,11 @@ static struct sim_torn_write torn_half(const struct sim_disk *disk)
     return torn;
 }
 
-/* Parses the optional argument of the scenario command `crash`. The argument
- * says what is left on the server's disk:
+/* Parses the optional argument of the scenario command `crash`, which says how
+ * much of the server's data survives. docs/scenarios.md explains the forms.
  *
- * - `torn` sets *half. The last pending write stops halfway.
- * - `torn=W,E,H` fills in *torn. The oldest W pending writes survive. So do E
- *   log entries of the next write, and H later writes of the term and vote.
- * - `lost=N` sets torn->lost. The last N log entries vanish, although they were
- *   already on disk. */
+ * Plain `torn` sets *half, meaning that the last pending write stops halfway.
+ * `torn=W,E,H` and `lost=N` store their numbers in *torn. */
 static enum player_result parse_torn_write(struct player *player, bool *half,
                                            struct sim_torn_write *torn)
 {

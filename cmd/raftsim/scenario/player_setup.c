@@ -16,9 +16,9 @@ const struct player_setup player_default_setup = {
                 .election_ticks_max = 20,
                 .heartbeat_ticks = 3}};
 
-/* The scenario commands `servers` and `options` both call this function, and
- * may come in either order. Each call creates a new cluster with empty disks.
- * Both commands must therefore precede `given`, which fills a disk. */
+/* Replaces the cluster with a new one that has the settings in `setup`. The new
+ * disks are empty, so this fails if a `given` line has already filled a
+ * disk. */
 enum player_result player_set_up(struct player *player,
                                  const struct player_setup *setup)
 {
@@ -121,8 +121,8 @@ static enum player_result parse_given(struct player *player,
     return PLAYER_OK;
 }
 
-/* A scenario can specify the log that a server starts with. In that list of
- * entries, these keywords stand for a no-op and for a configuration entry. */
+/* Keywords for special entries in a server's initial log. For example, `given
+ * S1 log=1:members,2:no-op` gives S1 a configuration entry and a no-op. */
 static const char no_op[] = "no-op";
 static const char members[] = "members";
 

@@ -32,8 +32,9 @@ static uint64_t campaign_count(const struct player *player, size_t server_index)
 {
     const struct raft_node *node = player->cluster->servers[server_index].node;
 
-    /* An election increments the term, but a PreVote round does not. So add the
-     * number of times that this server has started PreVote (rule PV_1). */
+    /* Count the server's attempts to get elected. Each election raises its term
+     * by one. A PreVote round does not, so those rounds (rule PV_1) are counted
+     * separately. */
     return player_term(player, server_index) +
            raft_node_rule_count(node, PV_1)->taken;
 }

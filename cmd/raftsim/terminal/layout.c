@@ -112,9 +112,8 @@ struct panels {
     struct canvas canvases[PANEL_COUNT];
     size_t granted[PANEL_COUNT];
     size_t left;
-    /* The minimum height, in rows, of the panel that explains Raft rules (WHY).
-     * It fits the first rule, so that the user can read at least one
-     * explanation in full. */
+    /* The number of screen rows needed to explain the first Raft rule in full.
+     * The panel that explains rules asks for at least this many. */
     size_t first_rule;
 };
 

@@ -20,9 +20,9 @@ static void put_label(struct canvas *canvas, const char *label)
     canvas_move_to(canvas, LAYOUT_TEXT_COLUMN);
 }
 
-/* Draws one screen row for the message described in lines[0]. If the next lines
- * describe the same message with another sender or receiver, they are merged
- * into that row. Returns the number of lines used. */
+/* Draws lines[0], merged with any similar lines that follow it. For example,
+ * "S1>S2 append" and "S1>S3 append" are drawn as one message with two
+ * receivers. Returns how many lines were drawn. */
 static size_t put_merged(struct canvas *canvas, const char *const *lines,
                          size_t count)
 {
@@ -272,9 +272,9 @@ void layout_draw_questions(struct canvas *canvas,
 
 /* ---- Links --------------------------------------------------------------- */
 
-/* Sets to[i] to the servers that server i cannot reach. If `cut` is true, only
- * links that lose messages count. Otherwise only links that hold messages back
- * count. */
+/* Finds the faulty network links of one kind: those that lose messages if `cut`
+ * is true, or else those that delay messages. Sets to[i] to the receivers on
+ * server i's faulty links. */
 static void find_links(const struct cluster_state *now, bool cut,
                        server_set to[CLUSTER_MAX_SERVERS])
 {

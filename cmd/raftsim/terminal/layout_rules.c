@@ -92,8 +92,8 @@ enum interest {
     /* Rules that keep the cluster safe by rejecting something, such as a
      * message with a stale term. */
     KEEPS_SAFE,
-    /* Rules that make a decision, such as granting a vote or committing an
-     * entry. */
+    /* Rules that let the cluster make progress, such as granting a vote or
+     * committing an entry. */
     DECIDES,
     OTHER, /* rules that fit no other category */
     /* Rules that apply so often that they are of little interest, such as

@@ -45,8 +45,9 @@ static void set_position(struct timeline *timeline, size_t position,
     timeline->violated = timeline->core_aborted = false;
     if (position > 0 && position <= recording->event_count) {
         timeline->part = recording->events[position - 1];
-        /* A `run` command can be extended while it is on display. Leave out the
-         * effects that the user has already seen. */
+        /* When the user lets the simulation run on, the new effects are added
+         * to the scenario's last command. Show only those, and skip the ones
+         * that the user has already seen. */
         if (already_shown > timeline->part.first) {
             timeline->part.count -= already_shown - timeline->part.first;
             timeline->part.first = already_shown;
@@ -70,9 +71,9 @@ static bool is_event(enum scenario_verb verb)
            verb != SCENARIO_OPTIONS && verb != SCENARIO_GIVEN;
 }
 
-/* Finds the scenario commands at which the user can stop when stepping, and
- * records where each one is in scenario->events. Searches from
- * scenario->events[line] onwards. */
+/* Lists the commands that the user can step to, in timeline->first_lines.
+ * Commands that only show text or set up the cluster are left out. `line` is
+ * the first index in scenario->events to examine. */
 static void find_positions(struct timeline *timeline, size_t line)
 {
     const struct scenario *scenario = timeline->scenario;

@@ -22,9 +22,9 @@ struct timeline {
     /* The number of the last event that was played. It is less than event_count
      * if a failure ended the scenario early. */
     size_t last_position;
-    /* The user steps through a scenario by numbered positions. Position n
-     * begins with the command scenario->events[first_lines[n]], and includes
-     * any captions that follow that command. */
+    /* For each step that the user can move to, the index of its command in
+     * scenario->events. The two numberings differ because captions and setup
+     * commands are not steps. */
     size_t *first_lines;
     /* The number of earlier events that are not loaded into this timeline. It
      * is added to the event number that the user sees. It is 0 except when
@@ -72,12 +72,11 @@ void timeline_close(struct timeline *timeline);
  * timeline->last_position. */
 void timeline_seek(struct timeline *timeline, size_t position);
 
-/* Plays the commands that scenario_extend() has appended to the scenario, and
- * goes to the last one.
+/* Call this after scenario_extend() has made the scenario longer. Plays the new
+ * part, and goes to the end.
  *
- * scenario_extend() can also lengthen the old final command, say from `run 5
- * delay=2` to `run 8 delay=2`. Pass the difference, here 3, as `ticks`. Those
- * ticks are played first. */
+ * `ticks` is the value that scenario_extend() reported: how much longer the old
+ * final `run` command now lasts. */
 void timeline_extend(struct timeline *timeline, uint64_t ticks);
 
 /* Runs the cluster for `ticks` more ticks after the end of the scenario.
@@ -87,10 +86,11 @@ void timeline_extend(struct timeline *timeline, uint64_t ticks);
  * ticks, with a message delay of 2). */
 void timeline_advance(struct timeline *timeline, uint64_t ticks);
 
-/* Goes to the next event after which all `conditions` hold. The conditions are
- * separated by spaces, and use the syntax in expect.h. If they are invalid or
- * never hold, stays at the current event, sets *problem to the reason and
- * returns false. */
+/* Moves forward until all `conditions` hold, as in "S1.commit=2 S2.term=3" (see
+ * expect.h).
+ *
+ * If the conditions are invalid or never hold, does not move. It then sets
+ * *problem to the reason, and returns false. */
 bool timeline_run_to(struct timeline *timeline, const char *conditions,
                      const char **problem);
 
@@ -105,10 +105,10 @@ char *timeline_event_text(const struct timeline *timeline, size_t position,
 const char *timeline_title(const struct timeline *timeline);
 const char *timeline_mark(const struct timeline *timeline);
 
-/* Returns how many bytes of the scenario's text to keep if the user continues
- * differently from here. The kept text ends with the current command and its
- * captions (`say` lines). If that command failed, the kept text ends just
- * before it. */
+/* Returns the length in bytes of the scenario's text up to and including the
+ * current command and its captions. A command that failed is left out.
+ *
+ * When the user types a new command, it replaces the rest of the text. */
 size_t timeline_source_length(const struct timeline *timeline);
 
 /* Returns true if a section heading (a `mark` line) follows event number

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT
  *
- * trace_view.c - lets the terminal UI display traces, the logs of Raft inputs
- * that real raftd servers record, in the same way as a scenario. */
+ * trace_view.c - shows traces in the simulator's terminal UI. A trace is a
+ * recording of the inputs that a real raftd server received. */
 #include "cmd/raftsim/terminal/trace_view.h"
 
 #include <stdlib.h>
@@ -38,10 +38,9 @@ static struct raft_message renumbered(struct replay *replay,
     return copy;
 }
 
-/* Returns the simulator command that best describes the last thing that
- * happened to a real server. For example, receiving a message becomes
- * `deliver`. The UI needs this translation because it can display only
- * simulator commands. */
+/* Translates the last replayed event of a raftd server's trace into a simulator
+ * command, which the UI knows how to display. For example, receiving a message
+ * becomes `deliver`. */
 static enum scenario_verb verb_of(const struct traced_server *server)
 {
     static const enum scenario_verb verbs[] = {

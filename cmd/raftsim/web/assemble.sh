@@ -37,9 +37,9 @@ cat "$here/style.css" >"$parts/style"
 sha256='shasum -a 256' # part of Perl, which most systems with git have
 command -v shasum >/dev/null || sha256=sha256sum
 
-# Prints the base64 SHA-256 hash of the page's inline script or style sheet, so that the
-# Content Security Policy can allow it. In the page, a newline precedes the file's text,
-# so hash that newline too.
+# Prints the base64 SHA-256 hash of the page's script or style sheet, for the Content
+# Security Policy. The hash includes the newline that follows the opening <script> or
+# <style> tag.
 hash_of() {
     printf '%b' "$({ echo && cat "$parts/$1"; } | $sha256 | awk '
         function digit(i) { return index("123456789abcdef", substr($1, i, 1)) }
@@ -50,8 +50,8 @@ hash_of() {
         }')" | base64
 }
 
-# The page's Content Security Policy. It allows connections to any http: address, so
-# that the page can look for another cluster member when its own server dies (live.js).
+# The page's Content Security Policy. It allows connections to any http: address. If the
+# raftd that served the page dies, live.js needs that to find another cluster member.
 policy="default-src 'none'; base-uri 'none'; form-action 'none'; \
 connect-src 'self' http:; img-src data:; style-src 'sha256-$(hash_of style)'; \
 script-src 'wasm-unsafe-eval' 'sha256-$(hash_of script)'"

@@ -1,5 +1,5 @@
-// captions.js - describes scenario commands (scenario/verbs.h) and Raft messages in plain English,
-// for display as captions.
+/* captions.js - describes scenario commands (scenario/verbs.h) and Raft messages in plain English,
+ * for display as captions. */
 
 // Maps each message name used in scenarios to the name that captions use.
 const MESSAGE_NAMES = {
@@ -39,9 +39,8 @@ function linkText(link) {
   return `from ${serversText(from)} to ${serversText(to)}`;
 }
 
-// Describes in English the messages that a `deliver`, `drop` or `dup` command acts on. `takesOne`
-// is true if the command acts on just one message by default, as `deliver S1>S2` does. It is false
-// for `drop S1>S2`, which drops all messages from S1 to S2.
+// Describes in English which messages a scenario command acts on, such as "one heartbeat from S1 to
+// S2". Pass true as `takesOne` for a command that normally takes only the oldest message on a link.
 function messagesText([link, ...options], takesOne) {
   const name = MESSAGE_NAMES[options.find((word) => Object.hasOwn(MESSAGE_NAMES, word))] || 'message';
   const count = options.find((word) => /^\d+$/.test(word));
@@ -126,7 +125,7 @@ const CAPTIONS = {
 };
 
 // Returns an English caption for one scenario command. `event` is the command's text, such as
-// "crash S1", and `position` is its number.
+// "crash S1". `position` is 1 for the scenario's first event, 2 for the next, and so on.
 function captionOf({position, event, senseless, error}) {
   if (position === 0) return 'The servers have not started yet.';
   const line = whole.lines[position];

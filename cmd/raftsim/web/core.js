@@ -71,19 +71,19 @@ class Simulator {
     return seen;
   }
 
-  // Returns the cluster's state after event number `position` of the scenario, with
-  // only the last `entries` entries of each log.
+  // Returns the cluster's state after event number `position` of the scenario. Only the last
+  // `entries` entries of each log are included.
   //
-  // Pass 0 as `entries` to get everything: whole logs, and the scenario's title, line
-  // numbers and quiz questions.
+  // An `entries` of 0 requests a full dump. The dump has whole logs, and also describes the
+  // scenario itself: its title, line numbers and quiz questions.
   look(position, entries = LATEST) {
     return this.read('look', position, entries);
   }
 
   // Advances simulated time by one tick, and returns the new cluster state.
   //
-  // The caller passes the scenario's `text` with that tick already added to its final `run`. We
-  // only remember the text, so that play() does not simulate the same scenario again.
+  // `text` is the scenario, updated to include the new tick. We note it as already played, so that
+  // a later play(text) need not simulate it again from the start.
   goOn(text) {
     this.text = text;
     return this.read('go_on', 1, LATEST);

@@ -47,12 +47,12 @@ function labOf(sites) {
 
 // Parses one item of the file rules.txt, and returns the Raft rule that it names.
 //
-// An item has the form RULE=SCENARIO, where the scenario demonstrates the rule. A scenario may use
-// a rule many times: the suffix /2 selects the second use instead of the first.
+// An item such as "Fig2:ALL.2=fig4-states/2" names a rule, and a scenario that demonstrates it. The
+// optional "/2" selects the second event of the scenario at which the rule applies.
 function readRule(word, says, functions) {
   const [name, story, nth = 1] = word.split(/[=/]/);
-  // In rules.txt, a rule's name may end in "-", as in "Fig2:RV.2-". That asks for an example in
-  // which the rule's condition is false, such as a refused vote.
+  // A "-" after the rule's name, as in "Fig2:RV.2-", makes the rule's scenario link jump to an
+  // event where the rule says no. For this rule, that is a refused vote.
   const place = name.replace('-', ''), sites = sitesOf(place, functions);
   const [, text] = says.get(place), tag = place.replace(/.*:/, '').replace('.', '_').toUpperCase();
   const rule = {place, tag, story, nth, isTaken: place === name, says: text, sites, lab: labOf(sites),

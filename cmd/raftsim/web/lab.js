@@ -1,8 +1,8 @@
-// lab.js - lets the user inject faults, such as crashes and partitions, into a real cluster whose
-// servers run with `raftd --lab`.
-//
-// The page reads server 3's state with GET /lab?at=3, and injects faults with a PUT to the same
-// URL. The server that hosts this page forwards both requests.
+/* lab.js - lets the user inject faults, such as crashes and partitions, into a real cluster whose
+ * servers run with `raftd --lab`.
+ *
+ * GET /lab?at=ID reads the state of the server with that id, and PUT injects faults into it. The
+ * page sends every request to the server that hosts it, which forwards the request to server ID. */
 
 // SLOW_DISK_MS is the delay that the "Slow disk" button adds. WRITE_MS is the pause between writes
 // while "Write continuously" is on.
@@ -98,9 +98,9 @@ if (brought) history.replaceState(null, '', location.hash.split('&').slice(0, 2)
 function recall(members) {
   try {
     const {events, client, ...all} = JSON.parse(decodeURIComponent(brought));
-    // A link from another website could forge the saved page state, and so make this page send
-    // writes to the cluster. Accept the state only if it contains a real member's id, which
-    // outsiders cannot know.
+    // The saved state comes from the URL, and can switch on "Write continuously". A malicious link
+    // could use that to write to the cluster. So accept the state only if it has a real member's
+    // id, which outsiders cannot know.
     if (members.some(({id}) => id === all.servers[0].key)) {
       Object.assign(lab, all, {events: new Map(events), client: client && setTimeout(goOnWriting)});
     }
@@ -115,16 +115,15 @@ const newestFirst = () => [...lab.events.values()].reverse().sort(([a], [b]) => 
 
 /* ---- Past states --------------------------------------------------------- */
 
-// The page polls the servers periodically, so it can miss a brief moment with two leaders. This
-// function reconstructs that moment from the times at which the new leader won and the old one
-// stepped down.
+// A newly elected leader can briefly overlap with the old one, which has yet to step down. If that
+// happened between two polls, this function reconstructs the moment for the page's history.
 //
-// Returns [[time, servers]], or [] if no such moment was missed.
+// Returns a list that holds that moment as [time, state of all servers], or an empty list.
 function missedState() {
   const timeOf = (server, what) => (server?.events.findLast(([, said]) => said.includes(what))?.[0] || 0) / 1000;
   const won = timeOf(newestLeader(), ' leads term '), goneAt = (server) => timeOf(server, ' steps down');
-  // Two leaders coexisted if the old one stepped down only after the new one was elected. Look for
-  // that old leader. (Only a current leader has `peers`.)
+  // Find a former leader that stepped down only after the newest leader had won. A server that
+  // still leads has the field `peers`, and is skipped.
   const late = lab.servers.find((server) => won && !server.peers && goneAt(server) > won);
   if (!late || lab.film.some(([time, servers]) => time > won && leadersOf(servers).length > 1)) return [];
   const old = lab.film.map(([, servers]) => servers.find(({key, peers}) => key === late.key && peers)).findLast(Boolean);
@@ -164,9 +163,9 @@ const areSame = (a, b) => a && b && a[0] === b[0] && a[2] === b[2];
 function checkFigure3(servers, before) {
   const {leaders, applied, broken} = lab.seen, leader = newestLeader();
   const check = (name, holds, problem) => { if (!holds) broken[name] ??= problem; };
-  // Leader Completeness: look for an entry that some server has applied, but that the leader lacks.
-  // Ignore the entry if that server's term was higher than the leader's. The leader is then
-  // outdated, and need not have the entry.
+  // Check Leader Completeness: look for an applied entry that the leader lacks. Skip entries that
+  // were first seen applied in a term later than the leader's, because an outdated leader need not
+  // have those.
   const missing = leader && Object.keys(applied).find((index) => index >= startOf(leader) && applied[index][3] <= leader.term &&
     !areSame(applied[index], entryAt(leader, index)));
   check('complete', !missing || missing !== lab.seen.missing, `${leader?.name} leads term ${leader?.term} but lacks committed entry ${missing}`);
@@ -190,8 +189,9 @@ function checkFigure3(servers, before) {
       check('machine', areSame(applied[index], entryAt(server, index)), `${name} applied a different entry at index ${index} than another server did`);
     }
   }
-  // Servers send us only the end of their logs. Forget the applied entries that lie before all of
-  // those excerpts, because nothing is left to compare them with.
+  // We remember applied entries, to check that no server applies a different one at the same index.
+  // Servers report only their newest entries, so forget the indexes that no server reports any
+  // more.
   const oldest = Math.min(...servers.map(startOf));
   Object.keys(applied).filter((index) => index < oldest).forEach((index) => delete applied[index]);
   // Log Matching: if two logs have an entry with the same index and term, all earlier entries must
@@ -244,9 +244,8 @@ function toggleIsolation(server) {
 const isBroken = () => lab.servers.some(({cut, disk_ms, paused}) => cut.length > 0 || disk_ms || paused);
 const isStopped = ({role}) => role === 'down' || role === 'paused';
 
-// Handles the button that splits or heals the network. If any fault is injected,
-// removes all faults. Otherwise cuts off a minority, made of the leader and the next
-// servers clockwise.
+// Handles the button that splits or heals the network. In a healthy cluster, it cuts off a minority
+// that includes the leader. In a cluster that already has injected faults, it removes them all.
 function splitOrHeal() {
   const {servers} = lab, count = servers.length, isWhole = !isBroken(), first = (newestLeader() || servers[0]).id - 1;
   const minority = servers.filter((_, i) => (i - first + count) % count < Math.floor(count / 2));
@@ -272,8 +271,8 @@ async function write({key, name, disk_ms}) {
   else if (status === 307 || type === 'opaqueredirect') lab.said = `${name} is not the leader, so it redirects the client to the leader.`;
   else if (status === 503) lab.said = `${name} rejected x=${value}, so the write did not take effect.`;
   else lab.said = `${name} did not confirm the write: x=${value} may be committed later, or never.`;
-  // Record how the write ended, for the tutorial's goals. One goal is to keep a committed write
-  // through three crashes, so `crashes` counts the server crashes since this write.
+  // Record the outcome for the tutorial (labGoals). One of its tasks is to commit a write, crash
+  // three servers, and see that the write survives. `crashes` counts those crashes.
   if (ok) lab.done.written = {says: `x=${value}`, crashes: 0};
   lab.done.slow ||= ok && disk_ms > 0;
   lab.done.stuck ||= !ok && lab.servers.filter(isStopped).length > lab.servers.length / 2;
@@ -362,17 +361,16 @@ function wordOf([term, mark, command]) {
   // A simulated log can hold only writes of the form KEY=VALUE. Append "=" to any other
   // command, such as "delete x", so that its text still appears in the log.
   const pair = command.includes('=') ? command : `${command}=`;
-  // raftd abbreviates a long value, and ends it with a note such as "... (900 bytes)". Remove 20
-  // characters before that note. Otherwise the simulator would find the value too long, and
-  // abbreviate it again.
+  // raftd reports a long value cut short, with a note such as "... (900 bytes)" at the end. The
+  // note itself makes the value too long for the simulator, which would cut it again. So drop 20
+  // more characters to make room.
   const says = {n: 'no-op', c: 'members'}[mark] || (command && pair.replace(/(?:\\x..|[^\\]){20}(?=\.\.\. \(\d+ bytes\)$)/, '')
     .replace(/[ ,;]/g, (c) => `\\x${c.charCodeAt(0).toString(16)}`));
   return says ? `${term}:${says}` : term;
 }
 
-// Copies the real cluster on display into the simulator. The copy keeps each server's term and
-// vote, and any broken network links. All servers start as followers. Only the last few log entries
-// are copied, and they are renumbered from 1.
+// Opens a copy of the real cluster in the simulator, as if every server had just restarted. Terms,
+// votes and cut links are kept. Of the logs, only the last few entries are kept, renumbered from 1.
 async function playThis() {
   const servers = shownServers();
   const first = Math.max(...servers.map(startOf), Math.max(...servers.map(lastOf)) - COLUMNS + 3);
@@ -400,8 +398,8 @@ const drawButtons = (list) => list.map(([key, name, act, pressed]) => element('b
   renderLab();
 }}, name));
 
-// Returns the present state of the server drawn at position `id` (from 1), even if the drawing
-// shows the past. If the server has since left the cluster, returns the state that is drawn.
+// Returns the up-to-date state of the server that is drawn at position `id` (from 1). The drawing
+// itself may show an earlier moment. A server that has since left the cluster is returned as drawn.
 function serverNow(id) {
   const shown = shownServers()[id - 1];
   return lab.servers.find(({key}) => key === shown.key) || shown;
@@ -428,9 +426,8 @@ function drawMoment([time, servers]) {
 
 function renderLab() {
   const {servers, tool, past} = lab, own = servers.find(({http}) => http?.endsWith(`:${location.port}`));
-  // One panel shows what the server that hosts this page is waiting for, such as replies from
-  // followers. If that server is cut off or in an old term, its view is misleading, so the panel
-  // stays empty.
+  // True if the server that hosts this page is cut off or in an old term. Its view of the cluster
+  // is then misleading, so we leave the panel "What this server is waiting for" empty.
   const isAlone = own?.cut.length > 0 || own?.term < newestLeader()?.term;
   drawMoment(past || [Infinity, servers]);
   drawPast();

@@ -1,11 +1,10 @@
-// lesson.js - plays the lessons that show what each Raft rule is for.
-//
-// A lesson is a captioned scenario in which one rule is disabled
-// (tests/scenarios/without-RULE.raft). At any point, the user can turn the rule back on to compare.
+/* lesson.js - plays the lessons that show what each Raft rule is for.
+ *
+ * A lesson is a captioned scenario in which one rule is disabled
+ * (tests/scenarios/without-RULE.raft). The user can turn the rule back on to compare. */
 
-// Each Raft rule is needed for safety, needed for liveness, or redundant. This table gives the
-// heading and definition to display for each kind. A lesson's first caption names its kind, as in
-// "Safety:".
+// The three kinds of Raft rule, each with the heading and definition to display. A lesson's first
+// caption names its kind, as in "Safety:".
 const RULE_KINDS = {
   Safety: ['Rules for safety', 'Safety means that nothing bad ever happens: no committed write is lost, and no client gets a wrong answer.'],
   Liveness: ['Rules for liveness', 'Liveness means that something good eventually happens: a leader is elected, and writes are committed and applied.'],
@@ -14,8 +13,9 @@ const RULE_KINDS = {
 // How long playback shows each step. The text of earlier steps stays on display.
 const LESSON_STEP_MS = 2500;
 
-// Returns the scenario name of the lesson about a rule. For the rule RV_2, that is
-// "without-rv2", or "with-rv2" for the variant in which the rule is in place.
+// Returns the name of the scenario that teaches the Raft rule `tag`, such as "without-rv2" for
+// RV_2. That scenario disables the rule. Pass 'with' to get the version that keeps the rule
+// enabled.
 const lessonName = (tag, variant = 'without') => `${variant}-${tag.toLowerCase().replace(/[_.]/, '')}`;
 const hasLesson = (tag) => scenarios.has(lessonName(tag));
 const lessonTexts = () => [...scenarios].filter(([name]) => name.startsWith('without-')).map(([, text]) => text);
@@ -44,7 +44,8 @@ function readLesson() {
     } else if (paragraphs.at(-1)?.at === at) {
       paragraphs.at(-1).text += ` ${text}`;
     } else {
-      // Start a new caption, to be shown after scenario command number `at`.
+      // This is the first `say` line after its scenario command, so it starts a new caption. The
+      // variable `at` holds the command's number.
       paragraphs.push({at, text, pauses: followsMark});
       followsMark = false;
     }
@@ -96,8 +97,8 @@ function lostEntries() {
     (mark !== 's' && committed.has(`${i + 1}:${term}`) && !leaderHas(i + 1, term) ? [{id, index: i + 1}] : [])));
 }
 
-// The page draws a red frame around each committed entry that the leader lacks. Given
-// those entries, returns a note that explains the frames, or '' if there are none.
+// With a Raft rule disabled, a leader can lack committed entries, which the page frames in red.
+// Returns the legend for those red frames, or '' if the list of such `entries` is empty.
 function lostEntriesNote(entries) {
   if (entries.length === 0) return '';
   const note = `Red frame: the entry was marked as committed, but leader S${leaderHere().id} lacks it.`;
@@ -121,8 +122,8 @@ async function openLesson(tag) {
   goOnIn(LESSON_STEP_MS / time.speed);
 }
 
-// Enables the lesson's Raft rule if it is disabled, or the reverse, and shows the same
-// step of the lesson again.
+// A lesson shows what goes wrong without one Raft rule. This function switches that rule on or off,
+// and stays at the same step, so that the user can compare the two outcomes.
 function compareLesson() {
   pause();
   const done = lessonHere().steps.filter(({at}) => at <= view.position).length;
@@ -180,8 +181,8 @@ function drawIntroduction([kind, introduction]) {
   return [element('p', {}, element('b', {}, `${kind}:`), purpose), element('p', {}, element('b', {}, 'Without it,'), replacement)];
 }
 
-// Draws a lesson's two buttons. One plays or pauses, and the other switches the lesson's Raft rule
-// on or off. Both are present at every step, so that a keyboard user never loses the focus.
+// Draws the play/pause button, and the button that switches the demonstrated Raft rule on or off.
+// Always draw both: removing a focused button would make a keyboard user lose their place.
 function drawLessonButtons([label, hasRule, property]) {
   return [element('button', {'data-lesson': 'play', title: 'Key: Space', click: run}, label),
     element('button', {'data-lesson': 'compare', title: 'Key: R', click: compareLesson},

@@ -58,7 +58,8 @@ async function findAnother() {
   const others = (live.cluster ? live.cluster.members : []).map(({http}) => http)
     .filter((http) => http && http !== location.host);
   try {
-    // In no-cors mode we cannot read another host's response, but we can tell that one arrived.
+    // Find a member that is still alive, to move the page there. In no-cors mode we cannot read the
+    // responses, but any response at all shows that its server is up.
     const another = await Promise.any(others.map((http) =>
       fetch(`http://${http}/livez`, {mode: 'no-cors', signal: AbortSignal.timeout(1000)}).then(() => http)));
     if (!byId('live').hidden) location.replace(addressAt(another));
@@ -131,7 +132,7 @@ function commandsFor(chosen, servers) {
   const transfer = chosen.role === 'leader' ? ' (it transfers leadership first)' : '';
   const dead = lab.isOpen ? lab.servers.filter(({role}) => role === 'down')
     : [chosen, ...servers].filter((server) => server.role === 'unheard').slice(0, 1);
-  // The first element of each row says whether to offer that command.
+  // Each suggestion below is [whether to offer it, title, shell command].
   return [
     [isUp && isOurs(chosen), `Crash ${chosen.name} (run this in the directory where you ran make cluster)`,
       `kill -9 $(cat build/cluster/${chosen.name}.pid)`],

@@ -50,13 +50,12 @@ function describeConfigEntry(server, index) {
 
 /* ---- Displayed configurations -------------------------------------------- */
 
-// Servers can disagree about the configuration. Returns those whose configuration the page should
-// show, which is normally just the leader. The list may be empty.
+// Servers can disagree about the configuration, so the page must choose whose view to show. Returns
+// a list of the chosen servers. It is empty if no server has a configuration yet.
 function referenceServers(servers) {
   const newestFirst = (role) => servers.filter((server) => server.role === role).sort((a, b) => b.term - a.term);
   const lastTerm = ({log}) => log.at(-1)?.[0] || 0;
-  // If there is a leader, show its configuration. If an outdated leader still exists too, show
-  // both.
+  // Prefer the leader. If an outdated leader has not stepped down yet, return both leaders.
   if (newestFirst('leader').length > 0) return newestFirst('leader');
   const byLog = servers.filter(({voters}) => voters).sort((a, b) => lastTerm(b) - lastTerm(a) || b.log.length - a.log.length);
   // There is no leader, so show the configuration of the candidate with the highest term. If there
@@ -68,9 +67,9 @@ function referenceServers(servers) {
 // '' if there has been no membership change.
 function configNameOf({config, voters}, servers) {
   if (config || !voters) return config;
-  // The simulator normally labels each server's configuration as C_old or C_new. It cannot if joint
-  // consensus ended too quickly to observe, as can happen with a Raft rule disabled. So work out
-  // the label here, from the C_old,new log entry, which lists the new voters.
+  // The simulator can tell C_old from C_new only once it has seen a server use C_old,new. With a
+  // Raft rule disabled, it may have missed that. So find the C_old,new entry in the logs, and
+  // compare this server's voters with the entry's new voters.
   const joint = servers.flatMap(({log}) => log.slice(-LATEST)).find((entry) => entry[3]?.newVoters);
   if (!joint) return '';
   return voters === joint[3].newVoters ? 'C_new' : 'C_old';
@@ -97,10 +96,9 @@ function membershipOf(server, servers) {
   };
 }
 
-// Returns a candidate's or leader's progress towards a majority, as {what, set}. `set`
-// holds the servers that voted for the candidate, or that have stored the leader's last
-// entry. `what` is a label for display, such as "Vote granted". Returns undefined for
-// other servers, and for a leader with an empty log.
+// Returns a server's progress towards a majority, as {what: a label, set: the servers counted}. A
+// candidate counts its votes. A leader counts the servers that have stored its last entry. Returns
+// undefined if there is nothing to count.
 function tallyOf({role, votes, peers, log}) {
   if (role === 'candidate') return {what: 'Vote granted', set: votes};
   if (role !== 'leader' || log.length === 0) return undefined;
@@ -113,8 +111,9 @@ function tallyOf({role, votes, peers, log}) {
 function majoritiesOf(servers) {
   return referenceServers(servers).filter(({learners}) => learners || isInTransition(servers)).map((server) => {
     const {id, role, voters, newVoters, learners, log} = server;
-    // Leave the configuration unlabeled while new servers are catching up. Its label could still be
-    // "C_new" from the previous membership change, which would make this change look complete.
+    // Show no name while new servers are catching up. The voters have not changed yet, so they may
+    // still be called "C_new" after an earlier membership change. That would wrongly suggest that
+    // we are done.
     const name = learners && !newVoters ? '' : configNameOf(server, servers);
     return {id, role, name, voters, newVoters, learners, index: configIndexBefore({log}, log.length + 1), tally: tallyOf(server)};
   });

@@ -1,6 +1,5 @@
-// messages.js - computes the labels and positions of the Raft messages that ring.js
-// draws between the servers. It handles the messages that are in flight, and also
-// animates those that one scenario event sends and delivers.
+// messages.js - computes the labels and positions of the Raft messages that ring.js draws between
+// the servers, and animates their delivery.
 
 const WAVE_MS = 550, MAX_WAVES = 5, MAX_ON_LINK = 5;
 
@@ -41,8 +40,8 @@ function messagesOf(messages, delay) {
     // Servers are drawn in a circle, and a message to a more distant server takes longer. This
     // formula must match player_network.c.
     const apart = Math.abs(from - to), takes = delay && delay * Math.min(apart, count - apart);
-    // In the result, `words` identifies the message in scenario syntax, such as "S1>S2 vote". The
-    // field `at` is its position, from 0 at the sender to 1 at the receiver.
+    // In the returned message, `words` is how a scenario command would name it ("S1>S2 vote").
+    // The field `at` is how far it has traveled, from 0 (sender) to 1 (receiver).
     return {...message, place, words: nth > 1 ? `${words} nth=${nth}` : words,
       // If the user's system asks for reduced motion, a message stays near the middle
       // of its link instead of moving.
@@ -64,11 +63,11 @@ function drawnOf(messages) {
 // Computes the timing for an animation of messages between servers. A reply starts to move when its
 // request arrives.
 //
-// `ways` lists the sends, deliveries and role changes in order. put_ways() in web_view.c defines
-// its format.
+// The argument lists what happened, in order: messages sent, delivered or lost, and role changes.
+// Its format is defined by put_ways() in web_view.c.
 function wavesOf(ways) {
-  // Each item of `waves` is a message, with its departure and arrival times. Each item of `turns`
-  // is a change in a server's role, term or votes, with its time.
+  // `left` maps a message's number to the time at which it left its sender. `waves` collects the
+  // messages to animate, and `turns` the changes to show in the servers.
   const left = new Map(), waves = [], turns = [];
   let now = 0;
   for (const [number, second, text, term] of ways) {

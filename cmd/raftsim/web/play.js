@@ -3,24 +3,19 @@
 
 let ring;
 const time = {isRunning: false, isFlow: false, isReplay: false, speed: 1, due: 0, timer: undefined};
-// What the page says about the current event.
-// - `now` is the headline.
-// - `told` is the simulator's own description of the event, or ''.
-// - `before` is a smaller line about what happened just before.
-// - `rules` lists the Raft rules that the event evaluated.
-// - `place` is the event's position on the playback slider.
+// What the page says about the current event, as set by readNews(). `now` is the headline, and
+// `before` is a smaller line about what led up to it. `place` is the event's slider position.
 const news = {now: '', told: '', before: '', rules: [], place: LAST};
-// Two durations for playback:
-// - BEAT_MS is the time between heartbeats at normal speed, in milliseconds.
-// - EVENT is the length, in ticks, that the slider gives to an instant event such as a crash.
+// BEAT_MS is the time between heartbeats at normal playback speed. An event such as a crash takes
+// no time, but needs some room on the playback slider. It gets as much room as EVENT ticks.
 const BEAT_MS = 2400, EVENT = 5;
 
 /* ---- Event descriptions -------------------------------------------------- */
 
 // Updates the text that describes the current event.
 //
-// During continuous playback, the text would change too fast to read. Pass true as `flows` to keep
-// the old text until something major happens, such as a commit.
+// `flows` is true while simulated time is flowing, tick after tick. The text would then change too
+// fast to read, so it is updated only for major news, such as a commit.
 function readNews(flows) {
   const ofLesson = lessonNews();
   if (ofLesson) {
@@ -36,9 +31,11 @@ function readNews(flows) {
   if (flows && isFlow && weight < 2 && !harm) return;
   const important = seen.says.filter(([of]) => of === weight).map(([, text]) => text);
   const isPlain = weight < 2 && (isFlow || /^(cut|heal)/.test(seen.event));
-  // `important` holds the most important sentences about this event, oldest first. The headline has
-  // room for only one or two, so take the newest.
+  // The page's headline has room for only one or two sentences. Take the latest of the important
+  // ones.
   const told = isPlain ? '' : important.splice(isFlow ? -1 : -2).join(' ');
+  // The headline is normally `told`, the simulator's account of what happened. A safety violation
+  // takes priority, and a plain description of the command is the fallback.
   const now = harm?.[0] || (whole.differs?.event === view.position && whole.differs.text) || told || captionOf(seen);
   const place = placeOf(view.position, ticks || undefined), isNext = place > news.place;
   if (now === news.now && isNext) return;
@@ -56,8 +53,10 @@ function drawWhy(all) {
       ` ${values || (taken ? '' : 'This rule’s condition was false: ') + rules.get(place).says}`));
 }
 
-/* ---- Mapping scenario events to positions on the playback slider --------- */
+/* ---- Playback slider ----------------------------------------------------- */
 
+// Returns an event's width on the playback slider. A timed `run` command is as wide as its number
+// of ticks. All other events have the same fixed width.
 const lengthOf = (event) => (event === 0 ? 0 : whole.flows[event]?.ticks || EVENT);
 
 function placeOf(event, count = lengthOf(event)) {
@@ -78,8 +77,8 @@ function lookAtPlace(place) {
 // terms of the servers that are leaders at that moment.
 function termsLed() {
   const led = whole.led.map(([event, count, id, term]) => [placeOf(event, whole.flows[event] ? count : 0), id, term]);
-  // While a quiz question is unanswered, report no leaders beyond the current playback position.
-  // Showing who leads later could give away the answer.
+  // While a quiz question is unanswered, leave the moments after the current one empty. Showing who
+  // leads later could give away the answer.
   const moments = Array.from({length: placeOf(whole.end)}, () => []), last = hidesEnd() ? placeOf(view.position) : moments.length;
   led.forEach(([from, id, term], i) => {
     const to = led.find(([, other], k) => k > i && other === id)?.[0] ?? last;
@@ -94,15 +93,14 @@ const told = (verb) => whole.told.filter(([, what]) => what === verb);
 // Returns the scenario's chapters, each as [event number, title]. A line `mark TITLE` in the
 // scenario starts a chapter.
 function chapters() {
-  // Chapters are the sections of a scenario that Page Up and Page Down jump between. In a guided
-  // lesson (lesson.js), a chapter starts wherever playback pauses.
+  // A guided lesson (lesson.js) has no chapter titles. Its chapters start at the steps where
+  // playback pauses.
   if (lessonHere()) return lessonHere().steps.filter(({pauses}) => pauses).map(({at}) => [at, '']);
   return told('mark').map(([position, , text]) => [position + 1, text]);
 }
 
-// Returns the title of the scenario's current chapter, such as "(c) S1 crashes". The full title
-// would give away the outcome, so until the chapter's last event only a prefix like "(c)" is
-// returned.
+// Returns the heading to show for the scenario's current chapter. A title such as "(c) S1 crashes"
+// would spoil what is about to happen. So the heading is just "(c)" until the chapter's last event.
 function chapterHere() {
   const all = chapters(), i = all.findLastIndex(([at]) => at <= view.position);
   if (i < 0) return '';
@@ -123,8 +121,8 @@ function clusterHere() {
 function drawSaid() {
   const questions = withAnswers(whole), {position} = view;
   redraw('questions', [questions, position, whole.end], drawQuestions);
-  // Once the user has answered a quiz question, show its explanation right away. Scenarios usually
-  // put that explanation in the next event's caption, so include that caption too.
+  // True if the user has answered a quiz question whose solution is now on display. The explanation
+  // is usually the next event's caption, so we then show that caption early.
   const isTold = questions.some(({known, given}) => known === position && given);
   put(byId('said'), {text: told('say').filter(([at]) => at === position || (isTold && at === position + 1))
     .map(([, , text]) => text).join(' ')});
@@ -137,8 +135,8 @@ function drawTime() {
   byId('next').disabled = isAtEnd();
   byId('undo').disabled = former.length === 0;
   const slider = byId('position');
-  // Move the slider to the current position. The exception is when playback has run past the
-  // scenario's last command, and the slider is already at its right end.
+  // Move the slider to the current position. Skip this while the simulation runs on past the end of
+  // the scenario, because the slider then simply stays at its right end.
   if (!isAtEnd() || slider.value !== slider.max || !time.isRunning) {
     Object.assign(slider, {max: placeOf(whole.end), value: placeOf(view.position, ticks || undefined)});
   }
@@ -280,8 +278,8 @@ function run() {
     pause();
   } else {
     if (lessonHere() && isAtEnd()) look(0);
-    // The editor's text has an error if it differs from the scenario being played. Save that text
-    // for Undo, because playback overwrites the editor whenever it adds ticks to the scenario.
+    // The editor may hold an edit that we could not play, because it has an error. Playback can
+    // overwrite the editor's text, so save that edit for Undo.
     if (story !== played) former.push([story, view.position, ticks]);
     Object.assign(time, {isRunning: true, due: 0, isReplay: view.position < whole.end});
     goOnIn(0);

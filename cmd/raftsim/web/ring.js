@@ -1,10 +1,9 @@
-// ring.js - draws a cluster, simulated or real, as a ring of servers with messages in flight. Text
-// from users is inserted as text, never as HTML.
-//
-// The comments in Ring.draw() describe the data to pass in.
+/* ring.js - draws a cluster, simulated or real, as a ring of servers with messages in flight.
+ *
+ * Text from users is inserted as text, never as HTML. */
 
-// Messages move at 20 frames per second. Their animations are synchronized, so that one
-// repaint by the browser serves all of them.
+// Messages move at 20 frames per second. All of them move at the same instants, so the browser
+// repaints only once per frame.
 const FRAME_MS = 1000 / 20;
 // The size of the drawing, the two radii (x, y) of the ellipse on which the servers
 // lie, and the radius of one server's circle.
@@ -14,8 +13,9 @@ const RING = {width: 600, height: 540, x: 229, y: 198, radius: 57};
 // style.css uses as classes, are replaced with clearer ones.
 const roleName = (role) => ({asking: 'PreVote', unheard: 'unreachable'}[role] || role);
 
-// Returns the small labels above and below a server's circle, such as "uses C_old" and "in C_new".
-// While the server receives a snapshot, the lower label shows the progress instead.
+// Returns a server's two small labels. The upper one names the configuration that the server obeys
+// ("uses C_old"). The lower one says where it is a member ("in C_new"), or shows the progress of an
+// incoming snapshot.
 function badgesOf({uses, belongsTo, incomingSnapshot}) {
   const upper = {text: uses, y: -RING.radius - 2}, lower = {text: belongsTo, y: RING.radius + 4};
   if (incomingSnapshot) {
@@ -54,6 +54,7 @@ function describeWrite({asked, told}) {
 // Returns three texts about a client's read. The page draws `label`, and shows `request` and
 // `outcome` in a tooltip.
 function describeRead({asked, told, value, isStale}) {
+  // `value` is what the server answered, and `isStale` is true if that value was out of date.
   const key = readable(asked), result = readable(value ?? 'none');
   const [status, outcome] = {
     nothing: [' …', 'The client is waiting for a reply.'],
@@ -65,15 +66,8 @@ function describeRead({asked, told, value, isStale}) {
 }
 
 class Ring {
-  // Creates the drawing inside the element `id`. The other arguments are callbacks.
-  //
-  // touch(serverId) handles a click on a server.
-  //
-  // hit(message, isLost) handles a click or key press on a message. isLost is true for
-  // Shift-click and for the Delete key.
-  //
-  // cut(from, to) is optional, and handles a click on a link. `from` is the server
-  // nearer to the click.
+  // Creates the drawing inside the element `id`. The other arguments are callbacks for clicks on a
+  // server (`touch`), on a message (`hit`) and, optionally, on a link (`cut`).
   constructor(id, touch, hit, cut) {
     Object.assign(this, {touch, hit, cut});
     this.layers = ['links', 'client', 'servers', 'messages'].map((name) => element('g', {class: name}));
@@ -98,8 +92,8 @@ class Ring {
     // cluster.links lists the faulty links as {from, to, cut}. `cut` is true if the link loses
     // messages, and false if it only delays them.
     keep(links, pairs, (pair) => pair, (pair) => this.makeLink(...pair), (link, pair) => this.drawLink(link, ...pair));
-    // The client is {server, asked, told, isRead, value, isStale}. `asked` is its request, such as
-    // "x=1". `told` is the outcome so far: 'nothing', 'done', 'refused' or 'unknown'.
+    // cluster.client describes the client's latest request, if there is one. drawClient() explains
+    // its fields.
     keep(client, cluster.client ? [cluster.client] : [], () => '', () => element('g', {}, element('line', {x1: 60, y1: 52}),
       element('text', {x: 4, y: 20}, 'client'), element('text', {x: 4, y: 42}), element('title')), (place, all) => this.drawClient(place, all));
     // Each server is {id, name, role, term, timer, of, votes, voters}.
@@ -108,14 +102,15 @@ class Ring {
     // Simulated servers also have `incomingSnapshot` and the fields from membershipOf().
     keep(servers, cluster.servers, ({id}) => id, (server) => this.makeServer(server),
       (place, server) => this.drawServer(place, server));
-    // Each message is {key, from, to, look, label, text, description, at, perTick}.
-    // - `key` identifies the message across redraws, and `look` is its CSS class.
-    // - `at` is its position, from 0 (sender) to 1 (receiver). It grows by `perTick` in each tick.
+    // Each message comes from messageOf() in messages.js. Its `key` identifies it across redraws.
     keep(messages, cluster.messages, ({key}) => key, (message) => this.makeMessage(message),
       (place, message) => this.drawMessage(place, message, ms));
   }
 
   // Draws the client's latest request, a line to the server that received it, and its outcome.
+  //
+  // `client.asked` is the request, such as "x=1". `client.told` is the outcome so far: 'nothing',
+  // 'done', 'refused' or 'unknown'.
   drawClient(place, client) {
     const {x, y} = this.places.get(client.server), [line, , says, title] = place.children;
     const {label, request, outcome} = client.isRead ? describeRead(client) : describeWrite(client);
@@ -125,9 +120,10 @@ class Ring {
     put(title, {text: `A client sent ${request} to ${this.nameOf(client.server)}. ${outcome}`});
   }
 
-  // Creates the half of the line between servers a and b that is nearer to a. Its style
-  // shows whether messages from a can reach b.
+  // Creates the drawing for messages going from server `a` to server `b`. It is a line from `a` to
+  // the midpoint between them. The opposite direction gets the other half.
   makeLink(a, b) {
+    // A click calls cut(from, to), where `from` is the server nearer to the click.
     const press = this.cut ? pressed(['Enter', ' '], () => this.cut(a, b)) : {};
     return element('g', {class: this.cut ? 'way' : '', ...press}, element('line'), element('line', {class: 'reach'}));
   }
@@ -192,6 +188,7 @@ class Ring {
   }
 
   makeMessage(message) {
+    // The second argument of hit() is true if the user wants the message to be lost.
     const press = pressed(['Enter', ' ', 'Delete'], ({shiftKey, key}) => this.hit(message, shiftKey || key === 'Delete'));
     const {look, label, text, description} = message, width = Math.max(28, 14 + 9.4 * label.length);
     return element('g', {class: `message ${look}`, ...press, 'data-message': text, 'aria-label': description},
@@ -205,6 +202,7 @@ class Ring {
   // moves the message to the receiver. `ms` is the number of milliseconds per simulated tick, or 0
   // while playback is paused.
   drawMessage(place, {from, to, at, perTick = 0}, ms) {
+    // `at` runs from 0 at the sender to 1 at the receiver, and grows by `perTick` in each tick.
     const speed = ms && perTick / ms;
     if (speed && place.speed === speed) return; // already animating at this speed
     const a = this.places.get(from), b = this.places.get(to), length = Math.hypot(b.x - a.x, b.y - a.y);

@@ -21,19 +21,20 @@ let played = FIRST;
 let whole;
 // The cluster state on display, as printed by web_view.c.
 let view;
-// A scenario command such as `run 10 delay=2` is played one tick at a time. This variable counts
-// the ticks played so far. It is 0 during other commands.
+// How many ticks of the current `run` command have been played. For example, this is 4 when
+// playback is four ticks into `run 10 delay=2`. It is 0 for other commands.
 let ticks = 0;
 // The undo stack. Each element saves a scenario's text and the playback position in it, as the
 // arguments for change().
 const former = [];
 
-// Classifies the scenario's commands, and returns two arrays indexed by command number.
+// Finds the scenario commands that playback treats specially. Returns two arrays, indexed by
+// command number.
 //
-// checks[i] is true if command i only checks the cluster's state, as `expect` does.
+// `checks` marks the commands that only check the cluster's state, such as `expect`.
 //
-// flows[i] is {line, ticks, delay} if command i has the form `run TICKS delay=DELAY`, and null
-// otherwise.
+// `flows` describes the commands during which time flows, such as `run 10 delay=2`. It holds
+// {line, ticks, delay} for those, and null for the others.
 function readEvents(text, {lines}) {
   const source = text.split('\n'), events = lines.map((line) => (source[line - 1] || '').trim());
   return {checks: events.map((event) => /^(with(out)?: *)?(expect|violates)/i.test(event)), flows: events.map((event, i) => {
@@ -119,8 +120,8 @@ function happen(line) {
 // scenario's last line.
 function undo() {
   const [text, event, count] = former.pop() || [story.trimEnd().replace(/[^\n]*$/, '')];
-  // An undo must not itself go on the undo stack. change() pushes onto that stack whenever `text`
-  // differs from `story`, so make them equal first.
+  // change() adds to the undo stack whenever the scenario's text changes, but an undo must not do
+  // that. So store the restored text first, and change() will see no difference.
   story = text;
   change(text, event, count);
 }
@@ -155,8 +156,8 @@ function goOn() {
   }
 }
 
-// Returns true if playback should skip over this event. In a guided lesson, it skips every event
-// that has no caption. Elsewhere, it skips only uncaptioned assertions, such as `expect`.
+// Returns true if playback should skip this event. An event with a caption is never skipped.
+// Without one, checks such as `expect` are skipped, and in a guided lesson so is everything else.
 const isSilent = (event) => (whole.checks[event] || Boolean(lessonHere())) && !whole.told.some(([at, verb]) => at === event && verb === 'say');
 const isStop = () => view.position === 0 || view.position === whole.end || !isSilent(view.position);
 
@@ -174,7 +175,7 @@ const scenarios = new Map(); // the text of each built-in scenario, by name
 const titleOf = (name) => /^title +(.*)/m.exec(scenarios.get(name))?.[1];
 const nameHere = () => [...scenarios.keys()].find((name) => scenarios.get(name) === played);
 
-// Says which view the page shows. The value is appended to the URL, as in #fig8@20&figure.
+// Says which view the page shows. In the page's URL, this value follows the "&".
 // - '' is the simulator.
 // - 'embed' is the simulator, embedded in another page.
 // - 'live' is the real cluster.
@@ -199,7 +200,7 @@ function readLink() {
   if (!text) return undefined;
   const known = scenarios.get(text), named = known || decodeLink(text);
   if (named === undefined || (!named.endsWith('\n') && simulator.play(named))) {
-    // The link was cut off in the middle of the scenario's text. Drop the partial last line, load
+    // The URL is truncated in the middle of the scenario's text. Drop the partial last line, load
     // what remains, and tell the user.
     const left = decodeLink(/^.*%0A|/i.exec(text)[0]);
     return {text: left || FIRST, problem: `This link is incomplete: ${left ? 'the end of its scenario' : 'its scenario'} is missing. Check that you copied the whole link.`};
@@ -212,11 +213,11 @@ function readLink() {
 
 /* ---- Page reloads -------------------------------------------------------- */
 
-// The URL fragment that we last put in the address bar. save() stores it in sessionStorage, along
-// with the playback position. A reload restores that position only if the URL still matches.
+// The URL fragment that we last put in the address bar. After a reload, we restore the saved
+// playback position only if the browser is still at this fragment.
 let address = location.hash;
-// The URL fragment that the address bar showed before we last changed it. A reload just after the
-// change may still load this older URL, so it too must restore the saved playback position.
+// Our previous URL fragment. Just after we change the address bar, a reload may still use the old
+// URL. So we accept this fragment too when restoring the playback position.
 let previousAddress = address;
 
 function showLink() {

@@ -61,9 +61,9 @@ static const struct scenario_event *command_at(const struct timeline *timeline,
     return &timeline->scenario->events[timeline->first_lines[position]];
 }
 
-/* Searches backward from the event on display for a client request (`put` or
- * `get`). Returns its event number, or 0 if there is none. Skips a `put` that
- * had no effect because its server was down. */
+/* Returns the event number of the latest client request (`put` or `get`) so
+ * far, or 0 if there is none. Ignores a `put` that had no effect because its
+ * server was down. */
 static size_t latest_request(const struct timeline *timeline)
 {
     for (size_t position = timeline->now.event_count; position > 0;
@@ -96,9 +96,9 @@ static void put_write(FILE *out, const struct timeline *timeline,
     fputc('}', out);
 }
 
-/* Returns the result so far of the client read that was sent in event number
- * `position`. The outcome is 0 while the read is pending, and PLAYER_UNKNOWN if
- * the server crashed before it responded. */
+/* Returns the result of the client read that was sent in event number
+ * `position`. If the read is still pending, the result is all zeros. If the
+ * server crashed first, the result's `outcome` field is PLAYER_UNKNOWN. */
 static struct player_client_result read_result(const struct timeline *timeline,
                                                size_t position,
                                                size_t server_index)
@@ -214,9 +214,9 @@ static void put_ways(FILE *out, const struct timeline *timeline)
             event->state == NULL) {
             continue;
         }
-        /* Start a JSON array for this event. Its first element is the number of
-         * the message involved, or 0 if there is none. For sending a message,
-         * that is the only element. */
+        /* Each item is a JSON array that starts with a message number, or with
+         * 0 for a role change. A sent message needs nothing more: [7] means
+         * that message 7 was sent. */
         fprintf(out, "%s[%llu", separator, (ull)event->number);
         separator = ",";
         if (event->state != NULL) {

@@ -14,34 +14,36 @@
 struct web_view {
     struct scenario *scenario; /* NULL until a scenario is played */
     struct timeline timeline;
-    /* True if we have simulated extra ticks that the scenario does not record,
-     * because it had no final `run` command to add them to. web_view_play()
-     * must then start a new simulation instead of continuing this one. */
+    /* True if the simulation has run on for longer than the scenario's commands
+     * say. The two no longer match, so an edited scenario must be simulated
+     * again from the start. */
     bool is_ahead;
 };
 
-/* Plays the scenario in `text`, and returns the number of lines played. If the
- * text extends the previous scenario, only the new part is played. If it cannot
- * be parsed, fills in *error and keeps the previous scenario. */
+/* Loads the scenario in `text` into the view, plays it, and returns the number
+ * of lines played. If `text` only adds to the scenario that is already loaded,
+ * plays just the addition.
+ *
+ * On a syntax error, fills in *error and leaves the view unchanged. */
 size_t web_view_play(struct web_view *web_view, const char *text,
                      struct scenario_error *error);
 
 /* Frees the view's scenario and its recording. */
 void web_view_close(struct web_view *web_view);
 
-/* Prints a JSON object that describes event number `position` and the cluster's
- * state after it. Each log is limited to its last max_entries entries.
+/* Prints event number `position`, and the cluster's state after it, as a JSON
+ * object. Only the last max_entries entries of each log are included.
  *
- * A max_entries of 0 asks for a full dump instead. That has the whole logs, and
- * adds the scenario's title, line numbers and quiz questions. */
+ * A max_entries of 0 requests a full dump. The dump has whole logs, and also
+ * describes the scenario itself: its title, line numbers and quiz questions. */
 void web_view_print(FILE *out, struct web_view *web_view, size_t position,
                     size_t max_entries);
 
-/* Runs the cluster for `ticks` more ticks, and prints its state like
- * web_view_print(). The output describes only what happened in the new ticks.
+/* Lets the scenario's final `run` command continue for `ticks` more ticks, so
+ * that `run 10 delay=2` might become `run 13 delay=2`. The scenario must end
+ * with such a command.
  *
- * The scenario must end with a `run` command, which is updated to match. For
- * example, 3 more ticks turn `run 10 delay=2` into `run 13 delay=2`. */
+ * Then prints like web_view_print(), but describes only the new ticks. */
 void web_view_advance_and_print(FILE *out, struct web_view *web_view,
                                 uint64_t ticks, size_t max_entries);
 

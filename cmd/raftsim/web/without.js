@@ -1,8 +1,9 @@
 /* without.js - lets the user turn off one of Raft's rules, and searches random scenarios for a
  * resulting safety violation (Figure 3 of the Raft paper). */
 
-// The rules that the user can turn off for a random search. Without any one of them, Raft soon
-// fails. raft/rules.h explains the names.
+// The page can disable a Raft rule, and try random scenarios until one violates safety. These are
+// the rules for which that soon succeeds. For example, RV_2 is RequestVote's step 2 (see
+// raft/rules.h).
 const SEARCHABLE = ['RV_2', 'CND_2', 'UP_1', 'LDR_4', 'CM_1', 'PS_1', 'AE_1', 'AE_2', 'AE_3'];
 // Matches the scenario option that turns a Raft rule off (without=RULE) or on (with=RULE). The
 // groups capture the start of the line, the word "with" or "without", and the rule's name.
@@ -13,9 +14,9 @@ const otherVariant = (text) =>
 
 const ruleOf = (tag) => [...rules.values()].find((rule) => rule.tag === tag.toUpperCase().replace('.', '_'));
 
-// Generates a random scenario with five elections. `tag` names the Raft rule to disable, such as
-// 'RV_2'. Each election is followed by a random mix of writes, network faults and crashes. The
-// simulator skips any impossible command, such as restarting a running server.
+// Generates a random scenario in which the Raft rule `tag` is disabled. It has five elections, each
+// followed by random writes, network faults and crashes. The simulator skips any impossible
+// command, such as restarting a running server.
 //
 // `any` is a function that picks a random element of a list.
 function randomScenario(tag, any) {
@@ -91,8 +92,8 @@ async function goWithout(tag, seed = Date.now() % 1e9 + 1) {
   run();
 }
 
-// Enables the scenario's disabled Raft rule, or disables it again. Then replays the
-// scenario, and jumps to the first event whose outcome has changed.
+// A scenario can disable one Raft rule to show why it is needed. This function toggles that rule,
+// replays the scenario, and jumps to the first event that turns out differently.
 function switchRule() {
   if (lessonHere()) return compareLesson();
   const other = otherVariant(played);
@@ -113,8 +114,8 @@ function switchRule() {
 const searchButton = (tag) => (SEARCHABLE.includes(tag)
   ? [element('button', {class: 'link', 'data-search': tag, click: () => goWithout(tag)}, 'Find another example')] : []);
 
-// A scenario can turn one Raft rule on or off, with the option `with=RULE` or `without=RULE`. Draws
-// a checkbox for that rule, or nothing if the scenario has neither option.
+// Draws the checkbox that turns a Raft rule on or off. The scenario names that rule in its options,
+// with `with=RULE` or `without=RULE`. If it names none, there is no checkbox.
 function drawSwitch(text = played) {
   const [, , variant, name] = TRIAL.exec(text) || [], isLesson = text === played && Boolean(lessonHere());
   redraw('switch', [variant, name, isLesson], () => {

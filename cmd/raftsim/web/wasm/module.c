@@ -14,10 +14,11 @@
     __attribute__((export_name(#name))) type name parameters; \
     type name parameters
 
-/* Defines a function that returns text to JavaScript. The macro's last argument
- * is a statement that writes the text to the stream `out`.
+/* Defines an exported function that returns a string to JavaScript. The macro
+ * opens a stream named `out`, and runs the statement `print`, which must write
+ * the string there.
  *
- * The text stays valid until JavaScript asks for another text. answer_bytes()
+ * The string is valid until the next call of any such function. answer_bytes()
  * returns its length. */
 #define ANSWER(name, parameters, print)       \
     FOR_PAGES(const char *, name, parameters) \
@@ -87,9 +88,9 @@ ANSWER(play, (void), play_scenario(out))
 ANSWER(look, (size_t position, size_t max_entries),
        web_view_print(out, &module.web_view, position, max_entries))
 
-/* Runs the cluster for `ticks` more ticks, and returns its new state as JSON.
- * The scenario's last command must be `run N delay=D`, because this function
- * works by adding `ticks` to N. */
+/* Lets the scenario's last command continue for `ticks` more ticks, and returns
+ * the cluster's new state as JSON. That command must have the form `run TICKS
+ * delay=DELAY`. */
 ANSWER(go_on, (size_t ticks, size_t max_entries),
        web_view_advance_and_print(out, &module.web_view, ticks, max_entries))
 
