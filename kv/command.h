@@ -31,8 +31,8 @@ enum kv_operation_type {
     KV_PUT = 1,
     KV_DELETE = 2,
 
-    /* Outside a transaction, only KV_PUT and KV_DELETE can be batched. Any
-     * other operation must be the only one in its log entry. */
+    /* A log entry can hold several operations only if it is a transaction, or
+     * if they are all KV_PUT or KV_DELETE. */
 
     /* Like KV_PUT, but does nothing if the key already has the same value,
      * value type and flags. Clients that watch the key are then not woken
@@ -45,8 +45,8 @@ enum kv_operation_type {
     /* Performs KV_SET and locks the key for the operation's session. Fails if
      * another session holds the lock. */
     KV_LOCK = 5,
-    /* Performs KV_SET and unlocks the key. Fails unless the operation's session
-     * holds the lock. */
+    /* Stores a value, like KV_SET, and also unlocks the key. Only the session
+     * that locked the key may do this; for any other, the operation fails. */
     KV_UNLOCK = 6,
     /* Deletes the key only if it was last changed at the log index that the
      * operation specifies. Also succeeds if the key is missing. */
@@ -69,9 +69,8 @@ enum kv_operation_type {
     /* Succeeds if the key exists and was last changed at the log index that the
      * operation specifies. */
     KV_CHECK_INDEX = 14,
-    /* Checks that the key exists, and that the client with the given session id
-     * has locked it (see KV_LOCK). An id of 0 checks that the key exists and is
-     * unlocked. */
+    /* Succeeds if the key exists and its lock holder is the given session. For
+     * an unlocked key, the holder is 0. */
     KV_CHECK_SESSION = 15,
     KV_CHECK_MISSING = 16
 };
@@ -98,9 +97,11 @@ struct kv_operation {
     uint64_t session;
 };
 
-/* Zeroes the fields that the operation's type does not use (index, session,
- * flags or value length). Do not call this for operations that create or end a
- * session. */
+/* Zeroes the fields that this type of operation does not use. For example, a
+ * KV_DELETE gets an empty value.
+ *
+ * Do not call this to create or end a session. It would erase the value that
+ * holds a new session's settings. */
 void kv_operation_trim(struct kv_operation *operation);
 
 struct kv_command {

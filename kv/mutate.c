@@ -116,10 +116,9 @@ void kv_mutate_remove_keys(struct kv *kv, const struct kv_range *range)
     if (!range->is_prefix) {
         kv_mutate_unlock(kv, pair->session, range);
     } else if (held_count > 0) {
-        /* Some keys with this prefix were locked. We deleted them in bulk,
-         * without reading who held each lock. So have kv_apply_step() go
-         * through all client sessions, and release their locks under the
-         * prefix. */
+        /* Clients had locked some of the deleted keys, and their sessions still
+         * list those locks. We do not know which sessions, because we never
+         * read the keys. So have kv_apply_step() check every session. */
         kv_internal_range(KV_INTERNAL_SESSION, 0, &sessions);
         kv->rest.is_left = true;
         kv->rest.pairs = kv_span_of(kv->rest.before.root, &sessions.range);

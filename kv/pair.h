@@ -32,8 +32,9 @@ struct kv_item {
 struct kv_pair {
     raft_index create_index; /* log index of the entry that created the key */
 
-    /* The next three fields stay 0 as long as all commands use the oldest
-     * encoding (version 1), which has no locks or flags. */
+    /* lock_index, session and flags are always 0 in a store that has seen only
+     * version 1 commands. That oldest format cannot lock a key or attach flags
+     * to it. */
 
     /* How many times the key has been locked, by any session. Despite its name,
      * this is not a log index. */
@@ -74,7 +75,8 @@ enum kv_order {
     KV_SAME = 0,
     /* The pair's key extends the search key, as "abc" extends "ab". */
     KV_HAS_PREFIX = 1,
-    /* The pair's key sorts after every key that starts with the search key. */
+    /* The pair's key is greater than the search key and does not extend it, as
+     * with "b" and "ab". */
     KV_AFTER = 2
 };
 

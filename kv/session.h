@@ -29,15 +29,17 @@ struct kv_session {
     /* A free-form description of the session, for clients to read. */
     const uint8_t *about;
     size_t about_bytes;
-    /* NULL for a real client's session. The leader also creates dummy sessions
-     * as timers, to keep certain keys from being locked for a while. In a dummy
-     * session, this points to those keys, each followed by a NUL. */
+    /* NULL for a real client's session.
+     *
+     * When a session ends, nobody may lock its keys for a while
+     * (lock_delay_ms). The leader times that wait with a dummy session. In a
+     * dummy, this field lists the blocked keys, each followed by a NUL. */
     const char *delayed;
 };
 
-/* Marks a dummy session that the leader uses as a timer. The dummy's
- * description starts with this text (see "The lock-delay after a session ends"
- * in docs/storage.md).
+/* After a session ends, its keys cannot be locked for a period called the
+ * lock-delay. The leader creates a dummy session that expires when this period
+ * is over (docs/storage.md). A dummy's description starts with this text.
  *
  * The text looks like JSON without its closing brace. Do not fix that: existing
  * data files contain these exact bytes. */
@@ -49,9 +51,9 @@ struct kv_session {
 void kv_session_encode(const struct kv_session *session,
                        uint8_t bytes[KV_SESSION_BYTES]);
 
-/* Decodes a session, which is stored as an internal key-value pair. Pass the
- * key and value as they come from kv_read(). The result points into the
- * value. */
+/* Decodes a session from the key-value pair that stores it, as passed to a
+ * kv_read() callback. The pointers in the result are valid only as long as
+ * value->bytes is. */
 struct kv_session kv_session_of(const uint8_t *key,
                                 const struct kv_value *value);
 
@@ -67,9 +69,8 @@ enum { KV_SESSION_KEY_BYTES = 2 + 8 };
  * session id. No client key can collide with it, because client keys contain no
  * NUL. */
 enum kv_internal_kind {
-    /* An internal record which says that a session has locked a client's key.
-     * The client's key is appended to the record's key. The record has no
-     * value. */
+    /* Records that a session holds a lock. The record's name ends with the key
+     * that is locked, and its value is empty. */
     KV_INTERNAL_LOCK = 'h',
     /* An internal record that holds the sequence number and outcome of a
      * client's latest write, to detect retries (section 8). For its layout, see
@@ -82,14 +83,14 @@ enum kv_internal_kind {
 
 struct kv_internal_range {
     uint8_t key[KV_SESSION_KEY_BYTES];
-    /* range.key points to the `key` array above. A copy of `range` is therefore
-     * valid only as long as that array is. */
+    /* Points into the `key` array above, so do not use it after this struct is
+     * gone. */
     struct kv_range range;
 };
 
-/* The map stores a session's data, such as its locks, under special keys. Sets
- * *range to the keys of the given `kind` for session `id`, or for all sessions
- * if `id` is 0. */
+/* Sets *range so that it selects one kind of internal record in the store, such
+ * as the locks that a session holds. It covers the session `id`, or all
+ * sessions if `id` is 0. */
 void kv_internal_range(enum kv_internal_kind kind, uint64_t id,
                        struct kv_internal_range *range);
 

@@ -76,11 +76,11 @@ static bool put_pair(void *context, const struct kv_pair *pair)
 {
     struct writer *w = context;
     const raft_index moved_to = w->snapshot->moved_to;
-    /* When a cluster is restored from a backup, mark every client key as just
-     * changed (kv_snapshot_rebase() says why).
+    /* In a snapshot for disaster recovery, every key that a client stored
+     * counts as changed, because recent writes may have been lost.
      *
-     * Leave the server's internal keys alone. Some record the log index of a
-     * client's last write, and a retry must be told that same index. */
+     * Session records keep their own index. It says when a client's last write
+     * was applied, and a retry of that write must get the same answer. */
     const bool is_moved =
         moved_to != 0 && !kv_is_internal_key(pair->bytes, pair->key_bytes);
     uint8_t header[SNAPSHOT_PAIR_BYTES + SNAPSHOT_PAIR_V2_EXTRA_BYTES];

@@ -33,13 +33,13 @@ void kv_txn_free(struct kv_txn *txn)
     }
 }
 
-/* Releases the lock, if any, on one key that a transaction has deleted. There
- * may be millions of keys, and handling them all at once would delay
- * heartbeats.
+/* When a transaction deletes a key prefix, the sessions that had locked those
+ * keys still list the locks. Each call cleans up after one key, because
+ * handling millions at once would delay heartbeats.
  *
- * Nobody can see the half-finished work. A transaction never reads the list of
- * locks, and kv_apply_step() hides the whole log entry from readers until the
- * end. */
+ * Nobody can notice the leftover locks. A transaction's operations never read a
+ * session's list, and clients see the old data until the cleanup is
+ * complete. */
 bool kv_txn_release_next_lock(struct kv *kv)
 {
     struct kv_deleted_tree *const tree =
@@ -51,8 +51,9 @@ bool kv_txn_release_next_lock(struct kv *kv)
         const struct kv_pair *const current =
             kv_tree_find(kv->root, key.key, key.key_bytes);
 
-        /* A transaction can delete a locked key, and then recreate and lock it
-         * for the same client. Do not release that new lock. */
+        /* Release the lock that was held on the deleted key. Skip this if the
+         * same session has since recreated and locked the key, later in the
+         * transaction. */
         if (current == NULL || current->session != deleted->session) {
             kv_mutate_unlock(kv, deleted->session, &key);
         }
@@ -155,14 +156,14 @@ enum kv_result kv_txn_apply(struct kv *kv, struct kv_command_reader reader)
         kv_txn_drop_deleted_trees(kv);
     }
     kv->rest.is_left = kv->deleted_tree_count > 0;
-    /* A rollback brings back the keys that the transaction deleted or replaced.
-     * Take them off kv->gone, the linked list of items to free later. Otherwise
-     * a later deletion would add a key to the list twice, and corrupt the
-     * list. */
+    /* The transaction has put the pairs that it deleted or replaced on the
+     * garbage list, kv->gone. A rollback revives those pairs, so take them off
+     * again. Otherwise a later write could add one a second time, and corrupt
+     * the list. */
     while (!holds && kv->gone != gone_before) {
-        /* Remove one item from the list. This cannot free anything that the
-         * rollback needs, because we still hold a reference to the original
-         * tree, `before`. */
+        /* Take one item off the garbage list, and free it only if nothing else
+         * refers to it. The original data is safe, because the tree `before`
+         * still refers to it. */
         kv->gone = kv_tree_free(kv->gone, 1);
     }
     kv_tree_release_later(holds ? before : kv->root, &kv->gone);
