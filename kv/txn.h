@@ -18,12 +18,11 @@ enum { KV_TXN_READ_BYTES = 8 << 20, KV_TXN_PAIR_BYTES = 200 };
 
 struct kv_txn_result {
     enum kv_result result;
-    /* A counted reference to the data that the operation returns. Read it with
-     * kv_txn_each().
+    /* A counted reference that keeps the operation's result in memory, or NULL
+     * if the key does not exist. Read the result with kv_txn_each().
      *
-     * For a single key, this is the key-value pair after the operation, or NULL
-     * if there is none. For a read by prefix, it is the root of the whole
-     * tree. */
+     * This is one key-value pair, except in a read by prefix. That read holds
+     * the whole tree, to avoid copying the matching pairs. */
     struct kv_item *held;
     /* For a read by prefix, the positions of the matching keys in sorted
      * order. */
@@ -43,10 +42,10 @@ struct kv_txn {
 };
 
 /* Registers *txn to receive a transaction's results when its log entry is
- * applied. The caller must keep *txn valid until kv_txn_end().
+ * applied. *txn must stay valid until kv_txn_end().
  *
- * Results are matched by ticket, a unique nonzero id. Set txn->ticket to the
- * ticket in your command, and all other fields to 0. */
+ * Before the call, zero *txn. Then put the same unique nonzero id in
+ * txn->ticket and in the transaction's command. */
 void kv_txn_begin(struct kv *kv, struct kv_txn *txn);
 
 /* Undoes kv_txn_begin(), so that `txn` no longer waits for results. Any results

@@ -74,8 +74,8 @@ void kv_watch_end(struct kv *kv, struct kv_watch *watch)
 static bool is_within(const struct kv_range *range,
                       const struct kv_range *outer)
 {
-    /* The empty prefix matches every key that clients store. It excludes the
-     * internal keys, under which the server keeps data about sessions. */
+    /* An empty prefix covers all client keys, but not the internal keys that
+     * store session data. */
     if (outer->key_bytes == 0) {
         return !kv_is_internal_key(range->key, range->key_bytes);
     }
@@ -87,8 +87,8 @@ static bool is_within(const struct kv_range *range,
            (range->key_bytes == outer->key_bytes && !range->is_prefix);
 }
 
-/* Returns true if `watch`, a request to be notified of changes, must fire now.
- * `range` is the key or prefix that has just been written, or is being
+/* Returns true if a change to `range` must be reported to `watch`. The range is
+ * one key that is written or deleted, or a prefix whose keys are all
  * deleted. */
 static bool affects(const struct kv *kv, const struct kv_range *range,
                     const struct kv_watch *watch)
@@ -99,8 +99,8 @@ static bool affects(const struct kv *kv, const struct kv_range *range,
     if (is_within(range, &watch->range)) {
         return true;
     }
-    /* Deleting a prefix such as "a/" also affects a watch on "a/b". But if no
-     * watched key exists, the deletion changes nothing for that watch. */
+    /* Deleting the prefix "a/" also affects a watch on "a/b", but only if a key
+     * that matches "a/b" exists. */
     return is_within(&watch->range, range) &&
            kv_first(kv->root, kv_span_of(kv->root, &watch->range)) != NULL;
 }

@@ -2,12 +2,9 @@
  *
  * dial.c - chooses a peer's address, resolves it and connects to it.
  *
- * A peer may restart at a new address that the configuration does not list. We
- * normally learn the new address when the peer connects to us.
- *
- * If our own address has changed too, neither server can find the other through
- * the configuration. In that case we also try fallback addresses, such as those
- * given with --peers (see net_add_hint()). */
+ * The address normally comes from the cluster's configuration. If that fails,
+ * we try others, because the peer may have restarted elsewhere. See "A member
+ * at a new address" in docs/protocol.md. */
 #include <errno.h>
 #include <stdio.h>
 
@@ -23,10 +20,9 @@ static const char *announced_by(const struct net *net,
 
         if (connection->fd >= 0 && net_is_member(net, connection) &&
             connection->hello.server_id == peer->target.server_id) {
-            /* The peer has connected to us, so we know that it is running. If
-             * our attempts to dial it have still failed since then, it has
-             * probably moved. In that case, use the address from its
-             * handshake. */
+            /* If the peer is connected to us but we cannot reach it, our
+             * address for it is probably outdated. Try the address that it
+             * announced instead. */
             return peer->last_failure_ms > connection->opened_ms
                        ? connection->hello.raft_address
                        : peer->target.address;
@@ -35,9 +31,9 @@ static const char *announced_by(const struct net *net,
     return NULL;
 }
 
-/* Chooses the address for the next connection attempt. Normally this is the
- * peer's configured address. After a failure, attempts alternate between that
- * address and a possible new address of the peer, if one is known. */
+/* Chooses the address for the next connection attempt, normally the one in the
+ * configuration. If that fails, every second attempt tries an alternative, such
+ * as an address that the peer announced to us. */
 static const char *choose_address(const struct net *net,
                                   const struct net_peer *peer)
 {

@@ -24,10 +24,9 @@ static bool is_peer_of(const struct net_peer *peer,
     if (sought == target->server_id) {
         return true;
     }
-    /* The address matches, but the connection was opened for a different server
-     * id. A loose match allows that if one of the two ids was left unspecified.
-     * It also allows it if the server that actually answered is the one we now
-     * want. */
+    /* We dialed this address for one server id, and now want another. The
+     * connection can still be reused if either id is unknown, or if the wanted
+     * server is the one that answered. */
     return !exactly &&
            (sought == RAFT_NO_SERVER || target->server_id == RAFT_NO_SERVER ||
             (peer->hello_known && peer->hello.server_id == target->server_id));
@@ -38,9 +37,9 @@ static bool is_peer_of(const struct net_peer *peer,
 static struct net_peer *take_matching_peer(struct net_peer *old[], size_t count,
                                            const struct net_target *target)
 {
-    /* Prefer a connection that matches both the target's address and its server
-     * id. Only if there is none, make a second pass that is less strict about
-     * the id. */
+    /* The first pass requires the same address and server id. The second also
+     * accepts, for example, a connection that was opened before the id was
+     * known. */
     for (int exactly = 1; exactly >= 0; exactly--) {
         for (size_t i = 0; i < count; i++) {
             struct net_peer *const peer = old[i];
@@ -70,9 +69,9 @@ static bool should_skip(const struct net *net, const struct net_target *targets,
         const bool same_address =
             strcmp(targets[j].address, target->address) == 0;
 
-        /* A target with a server id is a duplicate if an earlier target has the
-         * same id. A target without an id is a duplicate if another target will
-         * be dialed at the same address. */
+        /* Dial each server only once. Compare servers by id, or by address if
+         * the id is unknown. Among duplicates, keep the first entry that has an
+         * id, or else the first entry. */
         if (target->server_id == RAFT_NO_SERVER
                 ? same_address && (!same_id || j < i)
                 : same_id && j < i) {
@@ -147,9 +146,9 @@ bool net_redial(struct net *net, raft_server_id server_id)
             continue;
         }
         peer->awaiting_hello = true;
-        /* Make the next attempt use the peer's configured address. If we
-         * remembered earlier failures, dial.c might try a different address
-         * instead. */
+        /* Forget earlier failures, so that the next attempt uses the address in
+         * the configuration. After a failure, dial.c may look for the peer
+         * elsewhere. */
         peer->last_failure_ms = 0;
         peer->backoff_ms = 0;
         if (peer->state == NET_PEER_WAITING) {

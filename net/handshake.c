@@ -49,9 +49,9 @@ static bool is_same_server(const struct net_connection *existing,
            existing->hello.server_id == hello->server_id;
 }
 
-/* Detects two processes that use the same server id, as happens when a data
- * directory is copied. `hello` gives a new sender's id and address. Returns a
- * live connection with the same id but another address, or NULL. */
+/* Checks whether another process already uses the server id in `hello`, as
+ * happens when a data directory is copied. Returns that process's live
+ * connection, or NULL. Processes are told apart by their addresses. */
 static const struct net_connection *
 find_duplicate(const struct net *net, const struct net_connection *newest,
                const struct net_hello *hello)
@@ -122,9 +122,9 @@ static const char *reply_to_hello(struct net *net,
         net->stats.frames_rejected++;
         net_log_rejection(net, connection->from, rejection);
     } else if (frame->route.to == net->self.server_id) {
-        /* A HELLO that is addressed to our id means that the peer will use this
-         * connection from now on. So close its older ones. A HELLO without a
-         * recipient only asks who we are, and replaces nothing. */
+        /* The peer has addressed us by our id, which signals that it will keep
+         * using this connection. Any earlier connections from that peer are
+         * therefore stale. */
         close_older(net, connection);
     }
     const char *const reason = net_connection_send_hello(net, connection, id);

@@ -41,10 +41,9 @@ oldest_non_member(const struct net *net, bool unidentified_only, size_t *count)
 static void evict_if_needed(struct net *net)
 {
     const bool is_full = net->inbound_count == NET_MAX_INBOUND;
-    /* Before this server joins a cluster, even its future peers are
-     * non-members, and we do not want to disconnect them. So at that stage, the
-     * limit on non-members applies only to connections that have not passed the
-     * handshake. */
+    /* We allow only NET_MAX_UNIDENTIFIED connections from non-members. But
+     * until we join a cluster, everyone is a non-member. During that time,
+     * count only connections that have not passed the handshake. */
     const bool has_no_cluster = net->self.cluster_id == 0;
     size_t count;
     struct net_connection *victim =
@@ -142,9 +141,8 @@ const char *net_inbound_on_frame(struct net *net,
                    ? "a frame's sender id differs from the id in the handshake"
                    : "the first frame was not a HELLO handshake";
     }
-    /* This frame asks us to leave our cluster and join the sender's. The check
-     * below discards all frames from other clusters, so this frame must be
-     * handled first. */
+    /* Another cluster's leader wants to add us as a member. Handle its request
+     * now, because the next check discards all traffic from other clusters. */
     if (frame->type == FRAME_SWITCH_CLUSTER) {
         return net_switch_on_request(net, connection, &frame->route);
     }

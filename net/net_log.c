@@ -44,12 +44,12 @@ static size_t host_bytes(const char *from)
     return colon == NULL ? strlen(from) : (size_t)(colon - from);
 }
 
-/* Searches the recently rejected connections for one from `host` with the same
- * error text, `reason`. Returns the match. If there is none, returns the oldest
- * record, which the caller may overwrite.
+/* Returns the table slot in which to record that `host` was rejected for
+ * `reason`. An existing slot for that pair is reused; otherwise the oldest slot
+ * is chosen.
  *
- * Sets *is_known to true if the match is less than a minute old (QUIET_MS), and
- * so need not be logged again. */
+ * Sets *is_known to true if the same rejection also happened within the last
+ * QUIET_MS. */
 static struct net_rejection *find_rejection(struct net *net, const char *host,
                                             const char *reason, bool *is_known)
 {

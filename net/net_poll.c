@@ -116,14 +116,13 @@ static void handle_ready(struct net *net)
     }
 }
 
-/* Waits in select(), unless another thread has called net_wake().
- *
- * To save a system call, net_wake() interrupts select() only if `sleeping` is
- * set. This function sets `sleeping` and then reads wake_wanted. net_wake()
- * sets wake_wanted and then reads `sleeping`. At least one of them must see the
- * other's write, so no wake-up is lost. */
+/* Waits in select() for up to `ms` milliseconds, or until another thread calls
+ * net_wake(). */
 static int sleep_for(struct net *net, uint64_t ms)
 {
+    /* Keep this order, or a wake-up could be lost. An earlier net_wake() has
+     * set wake_wanted, which we check next. A later one sees `sleeping`, and
+     * interrupts select(). */
     atomic_store(&net->sleeping, true);
     if (atomic_load(&net->wake_wanted)) {
         ms = 0;

@@ -34,10 +34,9 @@ struct net_peer *net_peer_create(struct net *net,
  * nothing until it becomes writable. */
 void net_peer_flush(struct net *net, struct net_peer *peer)
 {
-    /* If the last write was incomplete (`blocked`), we normally wait until the
-     * socket has room. During the handshake we keep retrying instead. A write
-     * then stalls because TLS awaits the peer's answer, not because the socket
-     * is full. */
+    /* After an incomplete write (`blocked`), an open connection waits until the
+     * socket is writable. A connection in its handshake retries anyway, because
+     * TLS may have been waiting for the peer's answer. */
     if (peer->state < NET_PEER_HANDSHAKING ||
         (peer->state == NET_PEER_OPEN && peer->connection.blocked) ||
         !net_connection_has_output(&peer->connection)) {
@@ -112,9 +111,9 @@ static const char *mark_open(struct net *net, struct net_peer *peer)
         net->now_ms + NET_PING_INTERVAL * (uint64_t)net->heartbeat_ms;
     net_log(net, "peer connected addr=%s id=%016" PRIx64, peer->dialled,
             peer->hello.server_id);
-    /* If our first HELLO did not name the peer, the peer took it as a mere
-     * probe. Send another with the peer's id, to say that we will keep this
-     * connection. The peer then closes any stale connections from us. */
+    /* If we dialed without knowing the peer's id, send a second HELLO that is
+     * addressed to that id. Only such a HELLO makes the peer close its stale
+     * connections from us. */
     return peer->target.server_id == RAFT_NO_SERVER
                ? net_connection_send_hello(net, &peer->connection,
                                            peer->hello.server_id)
@@ -139,10 +138,8 @@ static const char *check_peer_hello(const struct net *net,
     return is_redundant(net, peer) ? net_reason_duplicate : NULL;
 }
 
-/* Handles a HELLO on an outbound connection. The HELLO is reported to the
- * application even if its server id is not the one that we expected at this
- * address. That is how the application detects a member that lost its data and
- * restarted with a new id. */
+/* Handles the HELLO with which a peer identifies itself on a connection that we
+ * opened. Returns NULL, or the reason to close the connection. */
 static const char *handle_hello(struct net *net, struct net_peer *peer,
                                 const struct frame *frame)
 {
@@ -151,9 +148,8 @@ static const char *handle_hello(struct net *net, struct net_peer *peer,
 
     if (net_peer_has_moved(peer) &&
         hello->server_id != peer->target.server_id) {
-        /* The peer's configured address failed, so we tried another address to
-         * which it might have moved. A different server answered there. Return
-         * before we record that server's details as the peer's. */
+        /* We only guessed that the peer might be at this address, and the guess
+         * was wrong. Record nothing about the server that answered. */
         return net_reason_wrong_server;
     }
     peer->awaiting_hello = false;
@@ -177,6 +173,8 @@ static const char *handle_hello(struct net *net, struct net_peer *peer,
     } else if (reason == net_reason_foreign_cluster && !was_open) {
         reason = net_switch_send_request(net, peer);
     }
+    /* Report the HELLO even if the peer has an unexpected id. That is how we
+     * detect a member that lost its data and restarted with a new id. */
     report_hello(net, &peer->hello);
     return reason;
 }
@@ -194,10 +192,9 @@ const char *net_peer_on_frame(struct net *net, struct net_peer *peer,
         }
         if (frame->type == FRAME_PONG && peer->state == NET_PEER_OPEN &&
             frame->route.from == peer->hello.server_id) {
-            /* Reset the reconnection backoff only now, when the peer has
-             * answered a PING. That proves that the peer has accepted us. The
-             * handshake does not, because a peer sends its HELLO even to
-             * servers that it rejects. */
+            /* An answer to our PING proves that the peer has accepted us, so
+             * reset the reconnection backoff. A HELLO would prove nothing,
+             * because a peer sends one even when it rejects us. */
             peer->attempts = 0;
             peer->backoff_ms = 0;
             peer->ping_sent = false;

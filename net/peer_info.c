@@ -43,9 +43,9 @@ static void resend_hello(struct net *net)
             (!connection->hello_received && !connection->refused)) {
             continue;
         }
-        /* If we rejected this server earlier, hang up so that it reconnects and
-         * is checked again. We may accept it now, for example if we have just
-         * joined its cluster. */
+        /* Disconnect any peer whose handshake we rejected, so that it tries
+         * again. It might pass this time, for example if we have just joined
+         * its cluster. */
         if (connection->refused ||
             net_foreign_cluster(net, &connection->hello) ||
             net_connection_send_hello(net, connection,
@@ -233,8 +233,8 @@ static void configure(void *self, const struct raft_config *config)
     for (size_t i = 0; i < config->member_count; i++) {
         const struct raft_member *const member = &config->members[i];
         /* If we restarted at a new address, the configuration may still list
-         * our old one. Dial the old address too, without expecting a particular
-         * id. Another member may have moved there, and we need to find it. */
+         * our old one. Dial the old address and accept any server id, in case
+         * we swapped addresses with another member. */
         const bool is_old_address =
             member->id == net->self.server_id &&
             strcmp(member->address, net->self.raft_address) != 0;

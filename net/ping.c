@@ -25,9 +25,9 @@ static void send_ping(struct net *net, struct net_peer *peer)
         return;
     }
     peer->ping_sent = true;
-    /* Record the PING's position in the output stream, so that we can tell when
-     * TCP has delivered it. The position need not be exact: an unsent heartbeat
-     * ahead of the PING may still be discarded. */
+    /* Record where the PING ends in the output stream, so that we can tell when
+     * TCP has delivered it. A slight overestimate is harmless, because it only
+     * delays the timeout a little. */
     peer->ping_end = connection->sent_bytes + net_buffer_count(&connection->tx);
     peer->acked_bytes = acked_bytes(connection);
     peer->acked_ms = net->now_ms;
@@ -37,11 +37,10 @@ static void check_pong_timeout(struct net *net, struct net_peer *peer)
 {
     const uint64_t acked = acked_bytes(&peer->connection);
 
-    /* On a slow link, the PING may be stuck behind other data. So restart the
-     * timeout whenever TCP makes progress toward delivering the PING.
-     *
-     * Progress after the delivery does not count, because TCP acknowledges data
-     * even if the peer's process hangs. */
+    /* On a slow link, the PING may be stuck behind other data. So each TCP
+     * acknowledgment restarts the timeout, but only until the PING is
+     * delivered. Later ones prove nothing: the kernel sends them even for a
+     * hung process. */
     if (acked > peer->acked_bytes && peer->acked_bytes < peer->ping_end) {
         peer->acked_ms = net->now_ms;
     }

@@ -61,9 +61,9 @@ size_t net_unacknowledged_bytes(int fd);
  * received data. Returns false on systems that cannot report this. */
 bool net_was_silent(int fd, uint32_t milliseconds);
 
-/* Returns true if we have sent data on this connection since we last received
- * any. The result may be wrong if the two happened within a few milliseconds.
- * On systems other than Linux, it is always true. */
+/* Returns true if our last send on this connection was more recent than our
+ * last receive. The comparison is accurate only to a few milliseconds. Always
+ * true on systems other than Linux. */
 bool net_sent_since_receive(int fd);
 
 /* Returns true if this errno value only means that the call should be retried

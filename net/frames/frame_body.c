@@ -303,8 +303,8 @@ static bool is_valid_chunk(const struct raft_install_snapshot *is)
         return false;
     }
     if (is->is_heartbeat) {
-        /* Unlike in the paper, a follower that needs a snapshot gets its
-         * heartbeats as InstallSnapshot requests. Those must be empty. */
+        /* This request is only a heartbeat for a follower that needs a snapshot
+         * (an addition to the paper). It must carry no snapshot data. */
         return is->byte_count == 0 && !is->done;
     }
     /* The final chunk must set `done`, and is the only one that may be

@@ -24,16 +24,16 @@ size_t batcher_target_size(struct batcher *batcher, bool decided,
     /* A batch has just completed, and its clients will probably send more
      * requests. Waiting briefly for those makes the next batch larger. */
     if (decided && batcher->count > 0) {
-        /* Assume that each request, just completed or still queued, comes from
-         * a different client. Wait until three quarters of those clients have a
-         * request queued. */
+        /* Estimate the number of active clients: one per request just
+         * completed, plus one per request still queued. The next batch waits
+         * for requests from only 3/4 of them, because some may send no more. */
         batcher->wanted = ((batcher->count + waiting) * 3 + 3) / 4;
         batcher->count = 0;
         batcher->until_ns = now_ns + raft_max(NS_PER_MS, batcher->round_ns / 4);
     }
-    /* Start the next batch, however small, once the deadline has passed. Do the
-     * same while requests are very slow to complete. That suggests a slow
-     * network, where holding requests back would only add delay. */
+    /* Start the next batch, however small, if it has waited long enough. Never
+     * wait if batches are very slow to complete, because waiting for the
+     * previous batch could double a request's latency. */
     if (now_ns >= batcher->until_ns || batcher->round_ns >= LONG_ROUND_NS) {
         batcher->wanted = 1;
         return 1;

@@ -24,8 +24,8 @@ struct batcher {
     /* When to stop waiting for the next batch to fill up. After this time, the
      * batch starts with whatever requests are queued. */
     uint64_t until_ns;
-    /* How long the latest request took to complete, from when its batch
-     * started. Serves as an estimate of the time that one batch takes. */
+    /* How long one batch takes to complete, according to the latest
+     * measurement. */
     uint64_t round_ns;
 };
 

@@ -13,17 +13,15 @@
 #include "net/replica/last_error.h"
 #include "net/replica/threads.h"
 
-/* Extra time that a caller waits after its request's deadline. At the deadline,
- * the event loop ends the request itself, and often knows whether it took
- * effect. A caller that gave up first could only report "unknown". */
+/* How long a caller keeps waiting after its request's deadline. This gives the
+ * event loop time to report whether the request took effect. */
 #define GRACE_NS (200 * NS_PER_MS)
 
-/* New requests are held back once the unfinished writes add up to this many
- * bytes. Otherwise a follower could fill its send queue with forwarded writes,
- * leaving no room for Raft messages.
+/* The limit on the total size of the writes in progress. It keeps a follower's
+ * forwarded writes from crowding Raft messages out of the send queue.
  *
- * This limit plus one maximum-size write must fit in that queue
- * (max_queue_bytes in net/net.h). */
+ * The send queue (max_queue_bytes in net/net.h) must have room for this much
+ * plus one maximum-size write. */
 enum { WINDOW_BYTES = 4 << 20 };
 
 /* One request that the application made through the library. Both the event
@@ -227,9 +225,8 @@ static void collect(struct call *call, char *answer)
  * calls->lock. */
 static void submit_backlog(struct calls *calls)
 {
-    /* Allow at most FORWARDED_MAX calls in progress. A follower must forward
-     * each call to the leader, and its table of forwarded requests has only
-     * that many slots. */
+    /* A follower can forward only FORWARDED_MAX requests to the leader at a
+     * time. Apply that limit whatever this server's role is. */
     while (calls->backlog.first != NULL && calls->in_server < FORWARDED_MAX &&
            calls->bytes_in_server < WINDOW_BYTES) {
         struct call *call = calls->backlog.first;

@@ -53,16 +53,16 @@ struct calls {
      * result or notification is ready. */
     bool is_signaled;
 
-    /* state_changed is true if entries were applied and the application has not
-     * been told yet. leader_changed is the same for a change of leader. */
+    /* Notifications that the application has yet to collect: that entries were
+     * applied, and that the leader changed. */
     bool state_changed, leader_changed;
     /* The last applied index, leader and term that we have seen. When one of
      * them changes, we notify the application. */
     raft_index applied;
     raft_server_id leader;
     raft_term leader_term;
-    /* Copied from the server's status, so that we can tell the application why
-     * a request timed out. */
+    /* Whether this server's disk is full, and why the server is not ready. Both
+     * are used to explain a timeout to the application. */
     bool is_out_of_disk_space;
     char not_ready_reason[STATUS_REASON_BYTES];
 };

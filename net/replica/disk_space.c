@@ -17,10 +17,8 @@
 /* How often to measure free space while this server is not writing to disk.
  * During writes, the storage layer measures it anyway. */
 #define IDLE_NS (1000 * NS_PER_MS)
-/* When the leader's disk fills, the followers' disks may be full too. The
- * leader pauses writes for this long, so that the followers can report that.
- * Afterward, any majority with free space is enough, even without the
- * leader. */
+/* How long a leader rejects writes after its own disk fills. The followers'
+ * disks often fill at the same moment, and they need time to report that. */
 #define PEER_REPORT_NS (1000 * NS_PER_MS)
 
 /* ---- This server's disk -------------------------------------------------- */
@@ -147,12 +145,13 @@ static bool quorum_lacks_space(const struct server *server, char *names,
     const struct raft_votes old = raft_count_votes(config, false, has_space);
     const struct raft_votes new = raft_count_votes(config, true, has_space);
 
-    /* If no disk is full, accept writes. Otherwise we need a majority of
-     * members that are reachable and have space. */
+    /* Reject writes if some disk is full, and the reachable members with free
+     * space are too few to form a quorum. */
     return used > 0 && (old.yes < old.majority ||
                         (config->is_joint && new.yes < new.majority) ||
-                        /* If our own disk just filled, give the followers time
-                         * to report whether theirs are full too. */
+                        /* Also reject writes just after our own disk fills. The
+                         * followers' disks may have filled too, without our
+                         * knowing yet. */
                         server->ticked_until_ns <
                             server->disk_space.full_since_ns + PEER_REPORT_NS);
 }
@@ -171,9 +170,9 @@ static void check_disks(struct server *server)
         quorum_lacks_space(server, names, sizeof names);
     status->disk_full_reason[0] = '\0';
     if (disk_space->rejects_writes) {
-        /* Build the error message for clients. It suggests deleting data only
-         * if the state machine has an adds_data() callback. Without one, we
-         * cannot recognize deletions, and reject them like any other write. */
+        /* Suggest deleting data only if deletions would be accepted. That
+         * requires the adds_data() callback, which tells them apart from other
+         * writes. */
         snprintf(status->disk_full_reason, sizeof status->disk_full_reason,
                  "no room on the disk of %s: %sfree up disk space there", names,
                  server->machine.adds_data != NULL ? "delete data, or " : "");
@@ -242,9 +241,8 @@ bool disk_space_wants_snapshot(const struct server *server, uint64_t grown)
     const uint64_t old_bytes = server->snapshots.file_bytes;
 
     if (server->disk_space.is_over_quota) {
-        /* We have hit a disk quota, so ask for a snapshot, which lets us delete
-         * old log files. Skip the size checks below, because we do not know how
-         * much space the quota leaves. */
+        /* A snapshot lets us delete old log files. Under a disk quota we cannot
+         * tell whether the snapshot will fit, so just try. */
         return true;
     }
     if (server->disk_space.state == DISK_SPACE_OK) {

@@ -17,8 +17,8 @@
 
 enum disk_space_state {
     DISK_SPACE_OK = 0,
-    /* An early warning: there is still room for a snapshot and one more log
-     * segment, but with less than 50% to spare. */
+    /* An early warning: free space is below 1.5 times what is needed for a
+     * snapshot plus one log segment. */
     DISK_SPACE_LOW,
     DISK_SPACE_FULL
 };
@@ -35,10 +35,8 @@ struct disk_space {
     /* Current size of the write-ahead log on disk. */
     uint64_t log_bytes;
     bool is_over_quota;
-    /* True while this leader rejects writes that add data, because too few
-     * reachable members have disk space. Also true during the first second
-     * after the leader's own disk fills. That gives the followers time to
-     * report whether their disks are full too. */
+    /* True while this leader rejects writes that add data, because a majority
+     * of the members may lack the disk space to store them. */
     bool rejects_writes;
 };
 
@@ -57,11 +55,9 @@ const char *disk_space_stall_reason(const struct server *server);
  * disk space. Returns true if the write was rejected. */
 bool disk_space_reject_write(struct server *server, struct request *request);
 
-/* Returns true if disk space is short and taking a snapshot would free some. A
- * snapshot replaces old log files. It also replaces the previous snapshot,
- * which saves space if the state machine has shrunk.
- *
- * `grown` is the number of bytes logged since the previous snapshot. */
+/* Returns true if disk space is short and a new snapshot would help, by letting
+ * us delete larger old files. `grown` is the number of bytes logged since the
+ * previous snapshot. */
 bool disk_space_wants_snapshot(const struct server *server, uint64_t grown);
 
 #endif

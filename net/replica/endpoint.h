@@ -31,12 +31,12 @@ bool endpoint_resolve(const struct endpoint *address, char *text);
  * DNS. */
 bool endpoint_is_ipv6(const struct endpoint *address);
 
-/* Detects a host name that looks public but resolves to a loopback address,
- * which other machines cannot reach. `resolved` is the output of
+/* Returns true if a host name such as "node1" unexpectedly resolves to a
+ * loopback address, which other machines cannot reach. `resolved` comes from
  * endpoint_resolve().
  *
- * Returns false for localhost, *.localhost and numeric addresses such as
- * 127.0.0.1. A user who writes those has chosen loopback on purpose. */
+ * Returns false for localhost, *.localhost and numeric addresses, where
+ * loopback is intended. */
 bool endpoint_name_is_loopback(const struct endpoint *address,
                                const char *resolved);
 

@@ -66,9 +66,9 @@ void server_on_message(struct server *server,
     }
     switch (message->type) {
     case RAFT_APPEND_ENTRIES:
-        /* Advance Raft's clock before this message resets the election timer.
-         * Suppose that this process was just paused for 5 seconds. Counting
-         * those seconds after the reset would start a needless election. */
+        /* Bring Raft's clock up to date first. Otherwise, time that passed
+         * before this message arrived would count as silence from the leader,
+         * and could start a needless election. */
         advance_clock(server);
         receive(server, message);
         if (server->last_reported.ready_index == 0) {
@@ -76,10 +76,9 @@ void server_on_message(struct server *server,
         }
         break;
     case RAFT_APPEND_ENTRIES_RESULT:
-        /* Handle the reply before advancing Raft's clock. Otherwise, after a
-         * pause of this process, the leader would time out before seeing the
-         * waiting replies. It would think its followers silent, and step down
-         * (CheckQuorum). */
+        /* Do not advance Raft's clock before handling a follower's reply. After
+         * a pause of this process, we would conclude that our followers are
+         * silent, and step down as leader (CheckQuorum). */
         receive(server, message);
         break;
     case RAFT_REQUEST_VOTE:
@@ -96,8 +95,9 @@ void server_on_message(struct server *server,
         }
         break;
     case RAFT_INSTALL_SNAPSHOT_RESULT:
-        /* Do not call advance_clock() first. The leader could then time out and
-         * step down, although this follower's reply has already arrived. */
+        /* Handle a follower's reply without advancing Raft's clock. Otherwise
+         * we might step down as leader for lack of replies, just before reading
+         * this one. */
         receive(server, message);
         snapshots_on_reply(server, message);
         break;
@@ -183,10 +183,9 @@ static bool accepts_requests(struct server *server)
 {
     char reason[1];
 
-    /* A newly created or restored server first checks that no other cluster
-     * already serves its clients. Leave requests queued during that short
-     * check. If it finds such a cluster, this server may have to stop
-     * serving. */
+    /* A new cluster may be an accidental duplicate, for example if one backup
+     * was restored twice. Keep requests queued while we check, because two
+     * copies that both accept writes would diverge. */
     if (self_bootstrap_in_grace_period(server) ||
         clones_in_grace_period(server)) {
         return false;
@@ -290,10 +289,9 @@ int server_poll(struct server *server)
     forward_poll(server);
     storage_flush(server->storage);
     log_events_changes(server);
-    /* Publish this server's status to its client threads before sending
-     * messages. A message may tell a peer that this server is now the leader,
-     * and the peer then redirects clients here. Those clients must not be told
-     * that this server is still a follower. */
+    /* Publish our status before sending messages. Once peers hear that we are
+     * the leader, they redirect clients to us, so our own status must already
+     * say "leader". */
     status_publish(server);
     net_flush(server->net);
     results_deliver(server);

@@ -162,8 +162,8 @@ void server_panic(const char *what, const char *file, int line)
 bool server_check_step(struct server *server, enum raft_error error)
 {
     if (error == RAFT_EDISK) {
-        /* The storage layer could not queue a write, and has left the reason in
-         * errno (see raft/node/storage.h). */
+        /* Raft asked for a disk write, but the storage layer could not accept
+         * it. The reason is in errno (see raft/node/storage.h). */
         struct storage_error refused = {.problem = STORAGE_EIO,
                                         .errno_value = errno};
 

@@ -24,9 +24,9 @@ static void unlock(void)
     (void)pthread_mutex_unlock(&mutex);
 }
 
-/* Runs in the child after fork(), and closes the inherited descriptors. The
- * parent keeps its lock on the data directory, because an flock() lasts until
- * every copy of the descriptor is closed. */
+/* Runs in the child after fork(), and closes its copies of the lock file and
+ * the listening socket. This is safe: the parent's own descriptor keeps the
+ * data directory locked. */
 static void close_in_child(void)
 {
     for (; guards != NULL; guards = guards->next) {

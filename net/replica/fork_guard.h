@@ -1,14 +1,13 @@
 /* SPDX-License-Identifier: MIT
  *
- * fork_guard.h - keeps a server's directory lock and listening socket out of
- * child processes.
+ * fork_guard.h - keeps child processes from inheriting a server's directory
+ * lock and listening socket.
  *
- * Close-on-exec does not help if the program forks without calling exec(). The
- * child would share both descriptors, and the server could not start again for
- * as long as the child lives.
+ * An application that embeds a server may fork() without calling exec(). Its
+ * child would then keep the data directory locked and the port in use, so the
+ * server could not restart.
  *
- * Any thread may call these functions.
- */
+ * Any thread may call these functions. */
 #ifndef NET_REPLICA_FORK_GUARD_H
 #define NET_REPLICA_FORK_GUARD_H
 

@@ -20,9 +20,9 @@ enum {
     /* Size of the fixed part of the leader's reply: the header, the request's
      * outcome (1 byte) and the leader's last applied index (8 bytes). */
     ANSWER_BYTES = HEADER_BYTES + 9,
-    /* Size of the longer header that raftd's requests use. It adds an 8-byte
-     * hash of the follower's access tokens and other request settings, and a
-     * 1-byte request type. */
+    /* Size of the header of a NOTE_WITH_POLICY request. It holds the common
+     * header, a hash of the follower's access rules (8 bytes), and the request
+     * type (1 byte). The leader checks that its own rules match. */
     POLICY_HEADER_BYTES = HEADER_BYTES + 9,
     /* Size of an encoded struct apply_result: the state machine's result code
      * (4 bytes) and a log index (8 bytes). */
@@ -35,13 +35,13 @@ enum {
     /* How long to wait for the leader's reply before forwarding a read again. A
      * message may have been lost, and a read is safe to repeat. */
     READ_RETRY_MS = 500,
-    /* How long poll_attempt() waits for this follower to apply the log up to
-     * the index in the leader's reply. The wait lets the client's next read see
-     * the result. It spans several heartbeats. */
+    /* How long a follower waits to catch up with the leader after a forwarded
+     * request succeeds. Catching up lets the client read its own write from the
+     * follower. Used only by poll_attempt(). */
     APPLY_MS = 300,
-    /* Suppose that we forward a write to S1, and then S2 becomes leader. S1
-     * soon learns from S2 whether the write was committed, and can still tell
-     * us. poll_attempt() waits this long for that answer. */
+    /* How long a follower keeps waiting for a deposed leader to answer a
+     * forwarded write. The old leader learns the outcome when the new leader's
+     * entries reach it. Used only by poll_attempt(). */
     DEPOSED_MS = 2000
 };
 
@@ -137,9 +137,9 @@ static void send_to_leader(struct server *server, struct forwarded_request *f,
     free(message);
 }
 
-/* Completes a forwarded request with `outcome` and any result from the leader.
- * A failed request is not resent, so use this only for clients that retry on
- * their own. */
+/* Reports `outcome` to the client of a forwarded request, along with any result
+ * from the leader. Unlike results_add(), this never forwards a failed request
+ * again. */
 static void end_attempt(struct server *server, struct forwarded_request *f,
                         enum request_outcome outcome)
 {
@@ -192,10 +192,9 @@ static void poll_attempt(struct server *server, struct forwarded_request *f,
         if (status->last_applied >= f->read_index) {
             end_attempt(server, f, REQUEST_DONE);
         } else if (now_ns >= f->retry_ns) {
-            /* The leader reported success, but we did not catch up with its log
-             * in time. If the request is a read, fail it, because our data is
-             * stale. If it is a write, report success, because it is
-             * committed. */
+            /* The leader reported success, but this follower is still behind
+             * it. A read must fail, because our data is stale. A write is
+             * committed, so it succeeds anyway. */
             end_attempt(server, f,
                         is_read(f) ? REQUEST_NOT_LEADER : REQUEST_DONE);
         }
@@ -263,8 +262,8 @@ void forward_poll(struct server *server)
     for (struct forwarded_request *f = server->forwarded.oldest, *newer;
          f != NULL; f = newer) {
         newer = f->newer;
-        /* A nonzero `policy` means that the client retries on its own, so its
-         * request is sent only once. We resend other requests if necessary. */
+        /* Some requests, such as raftd's, are sent only once, because their
+         * caller does its own retries. We resend all others when necessary. */
         if (has_policy(f)) {
             poll_attempt(server, f, &status, now_ns);
         } else {
@@ -380,9 +379,9 @@ static void reply(void *self, const struct request_result *result)
     raft_node_status(asked->server->node, &status);
     message[0] = NOTE_ANSWER;
     put_u64(message + 1, asked->id);
-    /* The reply format supports enum request_outcome only up to
-     * REQUEST_STOPPING. The enum's later values all mean that the request had
-     * no effect, so send them as REQUEST_BUSY. */
+    /* Followers ignore a reply whose outcome is numerically greater than
+     * REQUEST_STOPPING. All such outcomes mean that the request had no effect,
+     * so send REQUEST_BUSY instead. */
     message[HEADER_BYTES] =
         (uint8_t)(result->outcome <= REQUEST_STOPPING ? result->outcome
                                                       : REQUEST_BUSY);
@@ -459,9 +458,9 @@ static void handle_request(struct server *server, raft_server_id from,
         return;
     }
     server->forwarded.serving_count++;
-    /* Only the follower has checked the client's access token and the request's
-     * size. Reject the request unless the follower's rules have the same hash
-     * (`policy`) as ours. */
+    /* As the leader, we rely on the forwarding follower to have checked the
+     * client's access rights. That is safe only if its rules equal ours, so
+     * compare their hashes. */
     const enum request_outcome queued = params.policy == own_policy(server)
                                             ? request_submit(asked->request)
                                             : REQUEST_NOT_LEADER;

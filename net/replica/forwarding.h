@@ -24,13 +24,13 @@ struct forwarded_request {
     /* When to stop waiting for the leader, and either resend the request or
      * give up on it. */
     uint64_t retry_ns;
-    /* The leader's last applied index; 0 until the leader's reply arrives. We
-     * apply our log up to this index before answering the client, so that the
-     * client sees no stale data. */
+    /* The log index that this follower must apply before answering the client,
+     * so that the client sees no stale data. The leader sends it when the
+     * forwarded request succeeds; 0 until then. */
     raft_index read_index;
-    /* The result code and log index that the leader reported for a write. Only
-     * raftd uses this field. Other programs get the state machine's reply
-     * through request_set_reply(). */
+    /* The result code and log index that the leader reported for a forwarded
+     * write. Unused if the request's `policy` is 0, because the leader's reply
+     * then has a different format. */
     struct apply_result applied;
     struct forwarded_request *older, *newer;
 };

@@ -37,24 +37,23 @@ struct server_hooks {
 
     /* ---- Writes and reads ------------------------------------------------ */
 
-    /* Returns true if a client's write may be proposed now. Before returning
-     * false, this callback must either answer the request or add it to
-     * server.deferred. Deferred writes are retried first in the next event loop
+    /* Returns true if a client's write may be proposed now. If it returns
+     * false, the callback takes over the request. It must either answer the
+     * request, or add it to server.deferred for a retry in the next event loop
      * iteration. */
     bool (*admit_write)(void *self, struct request *request, uint64_t now_ns);
-    /* Returns a hash of this server's access settings, such as tokens and size
-     * limits. The default is 0.
-     *
-     * The leader rejects requests forwarded by a follower with a different
-     * hash. That follower may allow something that the leader forbids. */
+    /* Returns a hash of this server's access rules, such as tokens and size
+     * limits; the default is 0. A leader accepts forwarded requests only from
+     * followers with the same hash, because it relies on their checks. */
     uint64_t (*policy)(void *self);
     /* Renews a client session, once this server has confirmed that it is the
      * leader. The return value becomes request_result.result. */
     uint32_t (*renew_session)(void *self, uint64_t session, uint64_t now_ns);
 
-    /* Asks the program to fetch a peer's cluster status from this HTTP address.
-     * If that cluster was restored from the same backup as ours, the program
-     * must report it to clones_poll() (membership/clones.h). */
+    /* Asks the program to check whether the server at this HTTP address belongs
+     * to an accidental duplicate of our cluster. The program passes its
+     * findings to clones_poll(); membership/clones.h explains how duplicates
+     * arise. */
     void (*probe_clone)(const char *http_address);
 
     /* ---- The Raft node --------------------------------------------------- */

@@ -17,9 +17,9 @@
 #include "raft/storage/crc32c.h"
 
 enum {
-    /* The first byte of every command and snapshot that this file writes: its
-     * format version. raftd's key-value store uses versions below 128, so its
-     * data cannot be mistaken for ours. */
+    /* The format version, which is the first byte of the library's commands and
+     * snapshots. raftd's own formats use values below 128, so a data directory
+     * from raftd is never misread. */
     VERSION = 0x81,
     /* Offset of the application's payload in a command. The version byte and a
      * timestamp come before it. */
@@ -215,7 +215,8 @@ static bool apply(void *self, raft_index index, const struct raft_entry *entry,
 /* ---- Writing a snapshot -------------------------------------------------- */
 
 struct replica_file {
-    /* The whole snapshot, when it is being loaded or is buffered in memory. */
+    /* A buffer that holds the whole snapshot; NULL if the snapshot is being
+     * streamed to disk instead. */
     uint8_t *bytes;
     size_t byte_count;
     size_t capacity;
@@ -261,11 +262,13 @@ bool replica_put(struct replica_file *to, const void *bytes, size_t byte_count)
 struct held {
     struct machine_adapter *state;
     uint64_t time_us;
-    /* A point-in-time copy of the application's state, made by the optional
-     * callback replica_machine.hold(). If the application has no such callback,
-     * this is NULL, and the state is serialized into memory at once. */
+    /* A copy of the application's state, made when the snapshot began, for a
+     * background thread to serialize. NULL if the application has no hold()
+     * callback to make a copy. */
     void *view;
-    struct replica_file file; /* the snapshot, serialized in memory */
+    /* The serialized state, if no copy could be made for a background
+     * thread. */
+    struct replica_file file;
 };
 
 static bool save_to(const struct held *held, const void *of,

@@ -31,11 +31,11 @@ int machine_name_record(const char *name, struct storage *s,
  * of the name. Returns 0 if there is no name. */
 uint32_t machine_name_tag(const char *name);
 
-/* Checks that the backup at `path` belongs to the state machine called `name`.
- * `tag` is the name checksum stored in the backup.
+/* Checks that the backup at `path` was written by the state machine called
+ * `name`. Pass the machine_name_tag() value stored in the backup as `tag`.
  *
- * Returns false and fills in *error on a mismatch. Succeeds if either the state
- * machine or the backup is unnamed. */
+ * Returns false and fills in *error on a mismatch. The check is skipped if
+ * there is no name, or `tag` is 0. */
 bool machine_name_fits_backup(const char *name, uint32_t tag, const char *path,
                               struct storage_error *error);
 

@@ -50,9 +50,8 @@ bool pending_reserve(struct pending_writes *p, size_t more)
 void pending_add(struct pending_writes *p, const struct pending_write *write)
 {
     raft_assert(p->count < p->capacity);
-    /* The new write must come after the previous one, by term and then by
-     * index. This holds because a server's term never decreases, and within one
-     * term a leader only appends. */
+    /* Invariant: the writes are sorted by (term, index). A server's term never
+     * decreases, and within one term a leader only appends. */
     if (p->count > 0) {
         const struct pending_write *last = at(p, p->count - 1);
 

@@ -137,9 +137,9 @@ void reads_start(struct server *server, bool accepts_requests)
     while (accepts_requests && (count = add_batch(server, now_ns)) > 0) {
         batcher_start(&reads->batcher, count, now_ns);
         start_level(server, &reads->consistent, RAFT_READ_CONSISTENT);
-        /* We delay reads only so that several can share a round of heartbeats.
-         * If no round is in flight, as in a single-server cluster, reset the
-         * batcher so that the next reads start at once. */
+        /* New reads normally wait for the current round of heartbeats to end.
+         * If these reads started no round, as in a single-server cluster,
+         * cancel that wait. */
         if (reads->rounds == 0) {
             reads->batcher = (struct batcher){0};
         }
@@ -150,9 +150,9 @@ void reads_broadcast_commit(struct server *server)
 {
     struct reads *reads = &server->reads;
     const uint64_t now = net_clock_ns();
-    /* True if we are serving a request that a follower forwarded. The follower
-     * answers its client only after applying the committed entries itself. So
-     * we send it the new commit index without delay. */
+    /* True if a follower is waiting for this leader to complete a forwarded
+     * request. That follower needs the new commit index to answer its client,
+     * so we send the index without delay. */
     const bool is_awaited = server->forwarded.serving_count > 0;
     struct raft_status status;
 
@@ -166,8 +166,9 @@ void reads_broadcast_commit(struct server *server)
     } else if (is_awaited || now - reads->idle_since_ns >= IDLE_BROADCAST_NS) {
         reads->idle_since_ns = 0;
         reads->broadcast_index = status.commit_index;
-        /* Tell the followers the new commit index, which every heartbeat
-         * carries. To make Raft send heartbeats now, we submit a dummy read. */
+        /* Submit a dummy linearizable read. Raft confirms such a read with a
+         * round of heartbeats (section 8), which also carry the new commit
+         * index to the followers. */
         server_check_step(server, raft_node_read(server->node, ++reads->last_id,
                                                  RAFT_READ_CONSISTENT));
     }

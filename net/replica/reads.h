@@ -33,8 +33,8 @@ struct reads {
     /* Reads that rely on the leader's lease, and have not been submitted to the
      * Raft core yet. */
     struct request *lease;
-    /* The reads that need a round of heartbeats (section 8), and have not been
-     * submitted to the Raft core yet. */
+    /* Linearizable ("consistent") reads that have not been submitted to the
+     * Raft core yet. */
     struct request *consistent;
     struct read_group groups[RAFT_MAX_READS];
     /* The number of heartbeat rounds in flight. Each round confirms our
@@ -43,9 +43,8 @@ struct reads {
     struct batcher batcher;
     /* The commit index that reads_broadcast_commit() last announced. */
     raft_index broadcast_index;
-    /* When the leader went idle with a commit index that it has not announced
-     * to its followers; 0 if there is nothing to announce. If it stays idle, it
-     * sends the index in a heartbeat. */
+    /* The time at which the leader became idle, if it still has a new commit
+     * index to announce to its followers; otherwise 0. */
     uint64_t idle_since_ns;
 };
 
@@ -59,9 +58,9 @@ void reads_add(struct reads *reads, struct request *request);
  * `accepts_requests` is true. */
 void reads_start(struct server *server, bool accepts_requests);
 
-/* Sends heartbeats once the leader has been idle for about a millisecond after
- * a commit. The followers then learn the new commit index, and can apply the
- * last write promptly. */
+/* Announces a new commit index with one extra round of heartbeats, after the
+ * leader has been idle for a millisecond. Otherwise the followers could not
+ * apply the last write until the next regular heartbeat. */
 void reads_broadcast_commit(struct server *server);
 
 /* Completes a group of reads once the Raft core reports whether this server was

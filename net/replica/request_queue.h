@@ -135,12 +135,12 @@ struct request_params {
      * deadline. A follower forwards only requests that have a deadline, because
      * the leader might never reply. */
     uint64_t until_ns;
-    /* A hash of the access rules and size limits that this request has passed;
-     * 0 if none. The leader rejects a forwarded request if its own rules
-     * differ.
+    /* A hash of the access rules that this request was checked against; 0 if
+     * none. A leader accepts a forwarded request only if its own rules have the
+     * same hash.
      *
-     * A nonzero value also turns off automatic resending. If forwarding fails,
-     * any retry is up to the caller. */
+     * The field also serves as a flag. If it is nonzero, a follower forwards
+     * the request only once, and leaves retries to the caller. */
     uint64_t policy;
     const uint8_t *command; /* the state machine command of a write */
     size_t command_bytes;
@@ -149,8 +149,7 @@ struct request_params {
     void *reply;
     size_t reply_bytes;
     /* These three fields describe a membership change. `members` must list 1 to
-     * REQUEST_MAX_MEMBERS servers. No address or id may appear twice, except
-     * for the id 0, which means "any id". */
+     * REQUEST_MAX_MEMBERS servers, with no address or nonzero id repeated. */
     enum request_change_kind change;
     const struct request_member *members;
     size_t member_count;
@@ -167,9 +166,7 @@ struct request_params {
 /* Creates a request queue, or returns NULL on failure. While `max_waiting`
  * requests are outstanding, new ones fail with REQUEST_BUSY.
  *
- * A submitting thread calls wake(self) to tell the event loop that there is
- * work. The event loop can ask to be woken only after several requests have
- * arrived; see request_queue_take_batch(). */
+ * Submitting threads call wake(self) when the event loop has work to do. */
 struct request_queue *request_queue_create(void (*wake)(void *self), void *self,
                                            size_t max_waiting);
 /* Frees a request queue, which must be empty. Accepts NULL. */
@@ -177,10 +174,11 @@ void request_queue_destroy(struct request_queue *request_queue);
 
 /* ---- Functions called by the threads that submit requests ---------------- */
 
-/* Submits a request and blocks until it completes or the deadline passes (by
- * net_clock_ns()). A request that times out in the queue never runs, and gets
- * REQUEST_BUSY. One that times out after being dequeued gets
- * REQUEST_UNKNOWN. */
+/* Submits a request, and blocks until it completes or net_clock_ns() reaches
+ * `deadline_ns`.
+ *
+ * After a timeout, the outcome is REQUEST_BUSY if the request never left the
+ * queue, and otherwise REQUEST_UNKNOWN. */
 void request_submit_and_wait(struct request_queue *request_queue,
                              const struct request_params *params,
                              uint64_t deadline_ns,
@@ -194,9 +192,9 @@ typedef void request_callback(void *self, const struct request_result *result);
 struct request *request_create(struct request_queue *request_queue,
                                const struct request_params *params,
                                request_callback *finish, void *self);
-/* Queues a request without blocking. Returns the reason if the request is
- * rejected. REQUEST_DONE means only that it was queued; its result arrives
- * later. */
+/* Queues a request without blocking. Returns REQUEST_DONE if queuing succeeded,
+ * or else the reason for the rejection. The result of a queued request goes to
+ * its callback later. */
 enum request_outcome request_submit(struct request *request);
 /* Takes a submitted request back, so that it never runs and finish() is never
  * called. Returns false if the event loop has already dequeued the request. */
@@ -222,11 +220,10 @@ struct request *request_queue_take_all(struct request_queue *request_queue);
  * Returns a linked list, oldest first, or NULL if there are no such
  * requests. */
 struct request *request_queue_take_others(struct request_queue *request_queue);
-/* Dequeues all requests of the kind `which`, as a linked list. Returns NULL if
- * fewer than `at_least` are queued.
+/* Dequeues all requests of the kind `which` as a linked list, if there are
+ * `at_least` of them. Otherwise leaves them queued and returns NULL.
  *
- * The queue remembers `at_least`, and wakes the event loop once that many
- * requests are waiting. */
+ * Either way, the event loop is next woken when `at_least` are queued. */
 struct request *request_queue_take_batch(struct request_queue *request_queue,
                                          enum request_batch which,
                                          size_t at_least);

@@ -72,9 +72,9 @@ void results_add(struct server *server, struct request *request,
                  enum request_outcome outcome,
                  const struct apply_result *applied)
 {
-    /* If a new leader overwrote a write's log entry, we can safely send the
-     * write to that leader. But a nonzero `policy` means that the client
-     * retries on its own, so we just report the failure. */
+    /* A write that a new leader overwrote had no effect, so it is safe to send
+     * again. Do so unless the caller handles its own retries, which it signals
+     * with a nonzero `policy`. */
     const bool repeats = outcome == REQUEST_SUPERSEDED &&
                          request_params_of(request)->policy == 0;
 
@@ -95,9 +95,9 @@ void results_add_forwarded(struct server *server, struct request *request,
                            const struct apply_result *applied)
 {
     if (request_params_of(request)->type == REQUEST_WRITE) {
-        /* In this follower's metrics, "not leader" counts the writes that it
-         * passed on. The leader counts whether they succeeded, so counting that
-         * here too would double the cluster's totals. */
+        /* Record a forwarded write as "not leader" in our metrics, whatever its
+         * outcome. The leader records the real outcome, which must not be
+         * counted twice. */
         server->status.counts.writes[REQUEST_NOT_LEADER]++;
     }
     buffer_result(server, request, outcome, applied);

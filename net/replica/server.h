@@ -76,9 +76,9 @@ struct server_options {
     char peers[RAFT_MAX_VOTERS][ADDRESS_BYTES];
     size_t peer_count;
     size_t self_peer_index; /* this server's index in `peers` */
-    /* If true, this server checks that its peers run the same state machine, by
-     * comparing `machine_name`. Before creating a cluster, it also checks that
-     * all servers in `peers` were given the same list. */
+    /* If true, this server checks that its peers run the same state machine.
+     * Before creating a cluster, it also checks that they all agree on who the
+     * initial servers are. */
     bool checks_peers;
     /* The state machine's name, used to reject another program's data; "" if
      * there is none. */
@@ -197,12 +197,9 @@ int server_storage_exit_code(const struct storage_error *error);
  * the reason. */
 int server_open_directory(struct server *server);
 
-/* Records on disk that this server stays in its cluster for good. Exits the
- * process if the disk fails.
- *
- * A server alone in a new cluster may otherwise erase its log to join another
- * cluster (switch_cluster.c). So call this before accepting a write or adding a
- * member. */
+/* Records on disk that this server will never erase its log to join another
+ * cluster (switch_cluster.c). Call this before accepting a write or adding a
+ * member. Exits the process if the disk fails. */
 void server_finalize_cluster_id(struct server *server);
 
 /* Checks the result of a raft_node_*() function, and returns true if it is
@@ -269,11 +266,11 @@ void server_on_message(struct server *server,
 
 /* ---- writes.c ----------------------------------------------------------- */
 
-/* Proposes client writes to Raft, in batches. It may hold writes back to
- * collect a larger batch. If Raft rejects a write, the client gets an error. If
- * `accepts_requests` is false, only writes that were already dequeued are
- * proposed. */
-void writes_poll(struct server *server, bool accepts_requests);
+/* Proposes client writes to Raft in batches, and fails those that Raft rejects.
+ * It may hold writes back to collect a larger batch. */
+void writes_poll(struct server *server,
+                 /* False to leave new writes in the request queue. */
+                 bool accepts_requests);
 /* Adds a read or write to the requests that this server will run itself. Used
  * when the server was about to forward the request, but has become the
  * leader. */

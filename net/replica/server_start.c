@@ -12,9 +12,9 @@
 /* Limits on the number of outstanding requests. */
 enum {
     MAX_WAITING = 4096,
-    /* The maximum number of outstanding requests, if an overloaded leader makes
-     * writes wait instead of rejecting them. It leaves room for every request
-     * that the followers can forward at once. */
+    /* The limit on outstanding requests if options->waits_when_busy is set. In
+     * that mode, overload should delay requests rather than fail them. So there
+     * is room for everything that all followers can forward at once. */
     MAX_WAITING_WITH_BACKPRESSURE = RAFT_MAX_SLOTS * FORWARDED_MAX
 };
 
@@ -58,8 +58,8 @@ static int check_machine_name(struct server *server)
     struct storage_error error;
 
     if (storage_identity(server->storage)->cluster_id == 0) {
-        /* The directory is new, so it cannot belong to another program. Label
-         * it with our state machine's name. */
+        /* The directory is new, so there is nothing to check. Store our state
+         * machine's name in it, for later starts to check against. */
         return record_machine_name(server);
     }
     if (!machine_name_fits_directory(options->machine_name, server->storage,

@@ -45,9 +45,9 @@ struct server_status {
     /* True if this server is alone in a cluster that holds no data, and so may
      * still abandon that cluster to join another. */
     bool may_switch_cluster;
-    /* Whether our cluster has accepted a write since it was restored from a
-     * backup: "written" or "unwritten". NULL unless this server is checking
-     * whether another machine restored the same backup
+    /* "written" if our restored cluster has accepted a write, or else
+     * "unwritten". Duplicates of a cluster compare this to decide which one
+     * keeps serving. NULL unless we are searching for duplicates
      * (membership/clones.h). */
     const char *clone_rank;
     /* The leader's Raft address; "" if unknown. */
@@ -68,17 +68,14 @@ struct server_status {
      * The event loop must set this to 0 before it lets a follower take over as
      * leader. */
     uint64_t lease_until_ns;
-    /* True if this server is ready for clients. All of these must hold:
-     * - It knows a leader.
-     * - It has caught up with a leader since it started.
-     * - Its disk works.
-     * - It is not rejecting requests because its cluster was created by mistake
-     *   (see join_must_yield()). */
+    /* True if this server is ready for clients: it knows a leader, has caught
+     * up since starting, and has a working disk. Always false while
+     * join_must_yield() makes it reject requests. */
     bool ready;
     char not_ready_reason[STATUS_REASON_BYTES]; /* why `ready` is false */
-    /* True if a local read could wrongly report a stored key as missing. For
-     * example, a server that has just started has not applied the committed log
-     * yet. */
+    /* True if this server's state machine may lack keys that clients have
+     * written. For example, a server that has just started has not applied the
+     * committed log yet. */
     bool may_be_missing_data;
     /* The name that each member announced, in the order of config.members; ""
      * if unknown. */

@@ -5,9 +5,9 @@
  */
 #include "net/replica/server.h"
 
-/* Returns true while shutdown must wait for a leadership transfer. After
- * stepping down, we keep waiting until we know the new leader, so that we can
- * forward our clients' writes to it. */
+/* Returns true until our leadership transfer has ended and a leader is known.
+ * Shutdown waits for that, so that client writes still queued here can be
+ * forwarded to the new leader. */
 static bool is_transferring(const struct server *server)
 {
     struct raft_status status;

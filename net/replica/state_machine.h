@@ -56,9 +56,9 @@ struct server_machine {
     /* Frees the point-in-time view of the state that hold() returned. May run
      * on any thread. */
     void (*release)(void *held);
-    /* Builds a separate state from a snapshot, leaving the current state
-     * untouched. On failure, returns NULL and writes the problem to `reason`;
-     * an empty reason means out of memory. */
+    /* Decodes a snapshot into a new state for install(), without touching the
+     * current state. On failure, returns NULL and explains why in `reason`. If
+     * memory ran out, sets `reason` to "". */
     void *(*load)(void *self, const struct raft_snapshot *snapshot,
                   uint64_t byte_count, snapshot_read_fn *get, void *from,
                   char *reason, size_t reason_bytes);

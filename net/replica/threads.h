@@ -15,9 +15,9 @@
  * error number. */
 int thread_condition_init(pthread_cond_t *condition);
 
-/* Like pthread_cond_wait(), but also wakes up when net_clock_ns() reaches
- * `until_ns`. Returns false at once if that time has already passed. Otherwise
- * returns true, even after a timeout, so call it in a loop.
+/* Like pthread_cond_wait(), but waits only until net_clock_ns() reaches
+ * `until_ns`. Returns true if it waited at all, and false if the deadline had
+ * passed before the call. Call it in a loop.
  *
  * Changes to the wall clock have no effect, but a system suspend may lengthen
  * the wait. */

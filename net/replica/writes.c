@@ -105,9 +105,9 @@ static enum request_outcome propose_batch(struct server *server,
     }
     if (storage_identity(server->storage)->is_provisional &&
         is_leader(server)) {
-        /* This is the cluster's first write. So far, this server was free to
-         * erase its log and join another cluster. That would now lose the
-         * write, so record on disk that the server must stay. */
+        /* Before the cluster's first write, commit to staying in this cluster.
+         * Moving to another one erases the log (membership/switch_cluster.c),
+         * which would lose the write. */
         server_finalize_cluster_id(server);
     }
     error = raft_node_propose(server->node, batch->entries, batch->count,
@@ -234,8 +234,8 @@ void writes_poll(struct server *server, bool accepts_requests)
     }
     if (server->forwarded.count > 0 && is_leader(server)) {
         /* We have become the leader, but may still hold writes that we meant to
-         * forward. forward_poll() moves them to server->deferred, so that we
-         * propose them ahead of newer writes. */
+         * forward. Take them back now, so that they are proposed before newer
+         * writes. */
         forward_poll(server);
     }
     struct request *first = server->deferred;

@@ -130,9 +130,9 @@ static const char *open_link(void *self, int fd, int method, void **opened)
         SSL_set_accept_state(ssl);
     } else {
         SSL_set_connect_state(ssl);
-        /* Reject any peer that offers a certificate instead of the pre-shared
-         * key. By default, OpenSSL accepts every certificate. With verification
-         * on, it accepts none, because we trust no certificate authority. */
+        /* Turn on certificate verification, which always fails because we trust
+         * no certificate authority. Without it, a peer could get in by offering
+         * any certificate instead of the pre-shared key. */
         SSL_set_verify(ssl, SSL_VERIFY_PEER, NULL);
         memcpy(link->key, context->keys.keys[method], sizeof link->key);
     }
@@ -153,9 +153,9 @@ static const char *close_reason(const struct link *link, int result)
         return NULL;
     }
     if (SSL_session_reused(link->ssl)) {
-        /* Despite its name, SSL_session_reused() means that the peer had the
-         * right pre-shared key. So report an ordinary disconnect, rather than a
-         * key mismatch. */
+        /* The connection has failed, but not because of a wrong key. Despite
+         * its name, SSL_session_reused() means that the pre-shared key was
+         * accepted. */
         return "connection closed by the peer";
     }
     /* Check whether we dialed a port that does not speak TLS, such as an HTTP

@@ -46,8 +46,9 @@ static const char *new_address(const struct server *server,
     if (peer->connected) {
         return peer->moved_to[0] != '\0' ? peer->moved_to : NULL;
     }
-    /* If a different server answers at the member's old address, use the
-     * address that the member announced when it connected to us. */
+    /* If another server has taken over the member's configured address, the
+     * member must have moved. Its new address is the one that it announced when
+     * it connected to us. */
     return peer->responder_id != RAFT_NO_SERVER &&
                    peer->responder_id != peer->server_id && hello != NULL &&
                    member_check_address(hello->raft_address) == NULL

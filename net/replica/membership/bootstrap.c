@@ -58,9 +58,9 @@ int bootstrap_alone(struct server *server)
 {
     struct raft_config config = {0};
 
-    /* Leave this server's name out of the configuration. A server that joins
-     * later might run an older release, which cannot decode a configuration
-     * with names. */
+    /* Omit this server's name, so that servers with older software can still
+     * decode the configuration and join. A later membership change adds the
+     * names (member_names.c). */
     add_member(&config, storage_identity(server->storage)->server_id,
                server->raft_advertise);
     return create_cluster(server, &config, true);
@@ -155,14 +155,14 @@ void bootstrap_wait_reason(const struct server *server, char *reason,
             return;
         } else if (net_protocol_version_of(server->net, hello->server_id) <
                    NET_BOOTSTRAP_VERSION) {
-            /* This peer runs an older version, which may create the cluster
-             * even when our rule picks us. So we must not create one, or there
-             * could be two clusters. */
+            /* This peer runs an older release, which creates the cluster
+             * whenever it is first in its own --peers list. We cannot see that
+             * list, so we wait rather than risk creating a second cluster. */
             older = peer;
         } else if (strcmp(hello->raft_address, first) <= 0) {
-            /* The server whose address sorts first creates the cluster, so we
-             * wait for this peer. If its address equals ours, both of us wait,
-             * which is safer than creating two clusters. */
+            /* The server whose address sorts first creates the cluster. If two
+             * misconfigured servers announce the same address, both wait, which
+             * is safer than creating two clusters. */
             first = hello->raft_address;
             bootstrapper = peer;
         }
@@ -235,9 +235,9 @@ void bootstrap_check_peers(struct server *server, char *reason, size_t bytes)
                      server->options->machine_name);
             return;
         }
-        /* Next, check that this peer was given the same --peers list as we
-         * were. Skip a peer that is disconnected, already has a cluster, or
-         * sent nothing about its list (older versions do not). */
+        /* Compare --peers lists only with connected peers that have no cluster
+         * yet. Skip peers that have not described their list, such as older
+         * releases. */
         if (hello == NULL || hello->cluster_id != 0 ||
             hello->details.initial_count == 0) {
             continue;

@@ -94,9 +94,9 @@ void changes_on_finished(void *self, uint64_t change_id,
     c->request = NULL;
 }
 
-/* Returns true if this request may wait in a queue while another membership
- * change is in progress. Adding or removing members may wait; replacing the
- * whole member list is rejected instead. */
+/* Returns true if this request can be queued behind another membership change.
+ * Only additions and removals can. A request that sets the whole member list
+ * could undo the earlier change. */
 static bool may_queue(const struct request *request)
 {
     return request_params_of(request)->change != REQUEST_MEMBERS_SET;
@@ -144,9 +144,9 @@ static void submit_to_node(struct server *server)
                       c->wanted.member_count);
     change = c->wanted;
     server_finalize_cluster_id(server);
-    /* Mark the change as submitted first, because it may finish inside
-     * raft_node_change(). The completion callback ignores unsubmitted changes,
-     * so the operator would never get an answer. */
+    /* Set this flag first, because the change may finish inside
+     * raft_node_change(). The completion callback answers the operator only if
+     * the flag is set. */
     c->submitted = true;
     error = raft_node_change(server->node, &change);
     (void)server_check_step(server, error);
@@ -257,12 +257,12 @@ void changes_poll(struct server *server)
     }
 }
 
-/* Saves the addresses in an "add members" request, as places to look for
- * unreachable members.
+/* Passes the addresses in an "add members" request to the network layer, which
+ * tries them when a member is unreachable.
  *
- * Suppose that all members restart at new addresses. Each asks the servers in
- * its --join flag to add it again. No leader exists to do so, but the request
- * reveals the new address. */
+ * This helps if all members restart at new addresses and lose touch. A member
+ * that hears from no leader asks to be added again, and so reveals its new
+ * address. */
 static void add_address_hints(struct server *server,
                               const struct request *request)
 {

@@ -27,8 +27,8 @@ struct address_update {
     /* The time of the leader's next check for members whose address has
      * changed. */
     uint64_t next_check_ns;
-    /* The number of consecutive checks that found a member at a different
-     * address than the configuration lists. */
+    /* The leader checks once a second whether any member has moved to a new
+     * address. This counts how many checks in a row have found a move. */
     unsigned mismatch_count;
 };
 
@@ -53,12 +53,13 @@ struct changes {
      * configuration; 0 if any id will do. The change fails if the server
      * reports a different id. */
     raft_server_id expected_ids[RAFT_MAX_VOTERS];
-    /* True while the leader has yet to check whether the server at member i's
-     * address still has that member's id. A server gets a new id if its disk is
-     * wiped. */
+    /* True for each member in `wanted` that may have lost its disk and
+     * restarted with a new id. Cleared once the leader has reconnected to find
+     * out. */
     bool maybe_replaced[RAFT_MAX_VOTERS];
-    /* A new server may already be running as a single-server cluster. True once
-     * the leader has asked all such servers to join our cluster instead. */
+    /* True once the leader has asked the servers being added to leave their own
+     * clusters. A server has its own cluster if it was started with
+     * --bootstrap. */
     bool switch_requested;
     /* The log index of the configuration that was current when this membership
      * change began. */
@@ -69,8 +70,8 @@ struct changes {
     /* The membership change fails if a majority of the new configuration is
      * still unreachable at this time. */
     uint64_t quorum_deadline_ns;
-    /* The deadline for the Raft core to accept the membership change. The core
-     * refuses, for example, while an earlier change is in progress. */
+    /* When to stop retrying a membership change that the Raft core refuses
+     * because it is busy, for example with an earlier change. */
     uint64_t until_ns;
     /* True once the Raft core has accepted the membership change. */
     bool submitted;
@@ -122,9 +123,9 @@ bool target_config_is_replaced(const struct server *server,
  * Servers being added are assumed to be reachable. */
 bool target_config_has_quorum(const struct server *server, char *reason,
                               size_t bytes);
-/* Makes the pending membership change replace member `i` with a new server at
- * the same address. Used when that member has lost its data, and so has
- * restarted with a new id. */
+/* Replaces member `i` of the requested member list with a new server at the
+ * same address. Call this when that member has lost its data and restarted with
+ * a new id. */
 void target_config_replace(struct server *server, size_t i);
 
 /* ---- new_members.c --------------------------------------------------------
@@ -151,17 +152,17 @@ bool new_members_is_listed(const struct raft_change *change, raft_server_id id,
  * arrived. */
 void new_members_discover(struct server *server, uint64_t since_ns);
 
-/* Checks whether the servers being added are ready to join. Each must report
- * its id. A server can belong to only one cluster, so any that has formed its
- * own is asked to switch to ours.
+/* Checks whether the servers being added have reported their ids and are ready
+ * to join. If a server already belongs to another cluster, asks it to leave
+ * that cluster.
  *
  * Never blocks; call it in each event loop iteration until the change is
  * submitted to Raft. On failure, explains why in `reason`. */
 enum new_members_state new_members_poll(struct server *server, char *reason,
                                         size_t bytes);
 
-/* After a failed change, writes to `reason` what went wrong with the new
- * servers. Returns true if one of them declined to join. */
+/* Call this after an attempt to add servers has failed. Writes the cause to
+ * `reason`, and returns true if the cause is that a server refused to join. */
 bool new_members_declined(const struct server *server, char *reason,
                           size_t bytes);
 
@@ -175,11 +176,10 @@ void new_members_reset(struct server *server);
 
 /* ---- member_names.c ------------------------------------------------------ */
 
-/* Fills in the missing names in `members`, using the name that each server sent
- * when it connected. `now` is the current configuration.
+/* Fills in the missing names in `members`, the member list of a new
+ * configuration. `now` is the current configuration.
  *
- * Older releases cannot decode names, so this does nothing if any member might
- * be running one. */
+ * Does nothing if any member's software might be too old to decode names. */
 void member_names_fill(const struct server *server,
                        const struct raft_config *now,
                        struct raft_member *members, size_t count);

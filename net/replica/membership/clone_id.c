@@ -1,10 +1,7 @@
 /* SPDX-License-Identifier: MIT
  *
- * clone_id.c - generates the id of a cluster that is restored from existing
- * data.
- *
- * Clusters restored from the same data get ids with the same first 16 bits.
- * This lets them notice when an operator has restored one backup twice. */
+ * clone_id.c - generates and compares the ids of clusters that are restored
+ * from existing data. clone_id.h describes the layout of these ids. */
 #include "net/replica/membership/clone_id.h"
 
 #include "raft/storage/file_ops.h"
@@ -21,9 +18,9 @@ uint64_t clone_id_new(uint64_t family)
 {
     const uint64_t random = random_bits();
 
-    /* Clusters restored from the same data recognize each other by the top 16
-     * bits of their ids, which come from `family`. We hash `family` because it
-     * may be the original cluster's id, and the original must not match. */
+    /* The id's top 16 bits show which data the cluster was restored from.
+     * `family` identifies that data, and may simply be the old cluster's id.
+     * Hash it, or the old cluster would look like another restored copy. */
     return random == 0
                ? 0
                : mix(family) >> (64 - FAMILY_BITS) << (64 - FAMILY_BITS) |

@@ -3,12 +3,12 @@
  * clone_id.h - ids for the clusters that --restore and --force-new-cluster
  * create.
  *
- * An id's top 16 bits are a hash of the restored data's origin. If an operator
- * restores one backup twice, the two clusters can thus recognize each other
- * (clones.h).
+ * An id's top 16 bits identify the data that was restored. They let two
+ * clusters notice that they came from the same backup (clones.h).
  *
- * The other bits are random. Clusters with equal ids would accept each other's
- * Raft messages, and overwrite each other's log entries. */
+ * The other bits are random, so that the two ids still differ. With equal ids,
+ * the clusters would accept each other's Raft messages and overwrite each
+ * other's log entries. */
 #ifndef NET_REPLICA_MEMBERSHIP_CLONE_ID_H
 #define NET_REPLICA_MEMBERSHIP_CLONE_ID_H
 
@@ -26,8 +26,9 @@ uint64_t clone_id_new(uint64_t family);
  * is a hash of the backup's last index, last term and member ids. */
 uint64_t clone_family_of(const struct raft_snapshot *backup);
 
-/* Returns true if the ids belong to two different clusters that were created
- * from the same data. Unrelated clusters match by chance 1 time in 65,536. */
+/* Returns true if two cluster ids differ but share their top 16 bits. That
+ * means that both clusters were restored from the same data, apart from a 1 in
+ * 65,536 chance. */
 bool clone_ids_related(uint64_t one, uint64_t other);
 
 #endif

@@ -12,19 +12,18 @@
 #include "net/replica/server.h"
 
 enum {
-    /* Before serving clients, a restored server asks the other servers whether
-     * they restored the same backup. It asks this many times, in case one of
-     * them is still starting. */
+    /* How many times a restored server searches for other copies of its cluster
+     * before serving clients. A repeat can find a server that was still
+     * starting. */
     PROBE_ROUNDS = 2,
-    /* Client requests wait while a restored server checks for other restores of
-     * its backup. After this long, one completed check is enough. */
+    /* A restored server delays clients while it searches twice for other copies
+     * of its cluster. After this many milliseconds, it stops waiting for the
+     * second search. */
     GRACE_MS = 3000
 };
 
-/* Recognizes a restored cluster by its huge log indexes. To avoid reusing the
- * old cluster's indexes, a restore takes the current time in microseconds as
- * its first index. That number is above 2^50, which an ordinary log never
- * reaches. */
+/* A restored cluster is recognizable by its huge log indexes. They start above
+ * 2^50, which an ordinary log never reaches (see recovery/seed_snapshot.c). */
 bool clones_is_restored(const struct server *server)
 {
     return server->node != NULL &&
@@ -74,9 +73,9 @@ bool clones_should_probe(const struct server *server,
                : hello->cluster_id == ours && clones_switch_interrupted(server);
 }
 
-/* Connects to a server that restored the same backup as we did, so that it
- * notices us. One of us must stop serving clients, or our data would diverge.
- */
+/* Connects to another cluster that was restored from the same backup as ours,
+ * in case it has not found us yet. Both clusters can then work out which one
+ * must stop serving clients. */
 static void dial(struct server *server,
                  const struct cluster_clone *cluster_clone)
 {
@@ -159,15 +158,16 @@ bool clones_poll(struct server *server, bool may_probe,
     return true;
 }
 
-/* Returns true while client requests must stay queued, because we are still
- * checking whether another server restored the same backup as we did. */
+/* Returns true while a restored server is still searching for other copies of
+ * its cluster. Clients must wait meanwhile, because two copies that both accept
+ * writes would diverge. */
 bool clones_in_grace_period(const struct server *server)
 {
     const struct clones *const clones = &server->clones;
 
-    /* probe_count is how many times we have asked all the other servers.
-     * Clients always wait until we have asked once. They wait for the repeats
-     * only during the first GRACE_MS. */
+    /* Always finish one search for other clusters restored from our backup.
+     * Wait for the repeated searches too, but only until GRACE_MS has
+     * passed. */
     return clones->began_ns != 0 &&
            (clones->probe_count == 0 ||
             (clones->probe_count < PROBE_ROUNDS &&
@@ -179,9 +179,9 @@ bool clones_must_yield(const struct server *server, char *reason, size_t bytes)
     const struct clones *const clones = &server->clones;
     const char *const rejection = server->join.rejection_reason;
 
-    /* Suppose that another restore of our backup was chosen to serve clients.
-     * If we have accepted no writes, we join it. Otherwise the operator must
-     * choose, because diverged logs cannot be merged. */
+    /* Tell the operator why we reject requests: a duplicate of our cluster is
+     * serving instead. If we have accepted writes too, the operator must choose
+     * which cluster to keep. */
     if (has_conflicting_writes(server)) {
         snprintf(reason, bytes,
                  "%.90s has a cluster made of the same data, and only one may "

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: MIT
  *
- * clones.h - handles one backup being restored on several machines.
+ * clones.h - deals with duplicate clusters, called clones.
  *
- * Each machine then forms its own cluster, called a clone. If several clones
- * accepted writes, their logs would diverge. The clones therefore find each
- * other, and pick one to serve clients.
+ * An operator who restores one backup on several machines gets a separate
+ * cluster on each. These clones would diverge if they all accepted writes. So
+ * one keeps serving, and the others join it or reject all requests. See "If you
+ * recovered on more than one machine" in docs/recovery.md.
  *
  * Functions with a `server` parameter run on the event loop thread. */
 #ifndef NET_REPLICA_MEMBERSHIP_CLONES_H
@@ -20,19 +21,19 @@
 struct net_hello;
 struct server;
 
-/* If one backup was restored as several clusters, only one may serve clients.
- * The cluster with the highest value of this enum is chosen. On a tie, the
- * smaller cluster id wins. */
+/* How strong a restored cluster's claim is to keep serving, if the same backup
+ * was also restored elsewhere. The highest rank wins; on a tie, the smaller
+ * cluster id does. */
 enum clone_rank {
-    /* The cluster has accepted no write since it was restored from a backup. It
-     * can give way to another restore of that backup without losing data. */
+    /* No client has written to this cluster since it was restored from a
+     * backup. Discarding the cluster would lose nothing. */
     CLONE_UNWRITTEN,
     /* Clients have written to this cluster since it was restored from a backup.
      * Discarding the cluster would lose those writes. */
     CLONE_WRITTEN,
-    /* The highest rank, for a restored cluster that will never give way,
-     * because it is not looking for duplicates of itself. Only single-server
-     * clusters started with --join or --peers look for duplicates. */
+    /* This restored cluster does not check whether its backup was also restored
+     * elsewhere, for example because it has several members by now. It will
+     * keep serving in any case, so it ranks highest. */
     CLONE_ESTABLISHED
 };
 
@@ -42,8 +43,8 @@ struct cluster_clone {
     uint64_t cluster_id;
     enum clone_rank rank;
     char http[ADDRESS_BYTES];
-    /* The Raft address of the first server in the restored cluster's member
-     * list. */
+    /* The Raft address at which to contact the cluster that this struct
+     * describes. Any member would do, so we use the first one listed. */
     char raft[RAFT_MAX_ADDRESS_BYTES];
 };
 
@@ -54,13 +55,11 @@ struct clones {
     /* How many times we have asked all known servers whether they restored the
      * same backup as we did. */
     unsigned probe_count;
-    /* Another cluster restored from the same backup as ours. If there are
-     * several, this is the one with the best claim to keep serving clients (see
-     * clone_outranks()). */
+    /* The highest-ranked other cluster that was restored from the same backup
+     * as ours. Its cluster_id is 0 if we have found none. */
     struct cluster_clone first;
-    /* If another cluster was restored from the same backup as ours, we connect
-     * to it so that it notices us. Its id is saved here, so that we connect
-     * only once. */
+    /* The id of the duplicate cluster that we last contacted, to tell it that
+     * our cluster exists. This keeps us from contacting it repeatedly. */
     uint64_t notified_cluster;
     /* True if this server must reject client requests. One backup was restored
      * as two clusters, and the other cluster was chosen to serve. */
@@ -72,49 +71,48 @@ struct clones {
  * --force-new-cluster. */
 bool clones_is_restored(const struct server *server);
 
-/* Reports on the caller's search for clones: other clusters restored from the
- * same backup as ours. Sets server->clones.must_yield if a clone should serve
- * clients instead of us.
+/* Decides whether this server must stop serving because another cluster was
+ * restored from the same backup. The caller searches for such clusters, and
+ * passes in its findings in each event loop iteration.
  *
- * Call this in each event loop iteration. Returns true if the search should
- * continue. */
+ * Stores the decision in server->clones.must_yield. Returns true if the search
+ * should continue. */
 bool clones_poll(struct server *server,
-                 /* False if the caller can no longer search for clones. */
+                 /* False if the program has stopped searching for duplicates of
+                  * our cluster. */
                  bool may_probe,
-                 /* The clone that clone_outranks() prefers among those found;
+                 /* The highest-ranked other cluster restored from our backup;
                   * its cluster_id is 0 if none was found. */
                  const struct cluster_clone *first,
-                 /* How many times the caller has asked all known servers. */
+                 /* How many searches for duplicates of our cluster have
+                  * finished. Clients wait for the first ones. */
                  unsigned probe_count);
 
-/* Returns "written" or "unwritten", to tell other servers whether our cluster
- * has accepted a write since it was restored from a backup. Returns NULL if we
- * are not looking for other restores of that backup. */
+/* Returns "written" if our restored cluster has accepted a write, or else
+ * "unwritten". Duplicates of a cluster compare this to decide which one keeps
+ * serving. Returns NULL unless we are searching for duplicates. */
 const char *clones_rank_text(const struct server *server);
 
-/* Returns true if this server has erased its own cluster in order to join
- * another, but has no configuration yet. A crash in the middle of that move
- * leaves a server in this state (switch_cluster.c). */
+/* Returns true if this server has erased its log in order to join another
+ * cluster, but has received no configuration yet. A crash while joining can
+ * leave it in this state (switch_cluster.c). */
 bool clones_switch_interrupted(const struct server *server);
 
-/* Compares two clusters restored from the same backup: ours (`self`) and
- * another (`first`). If clone_outranks() prefers the other, sets
- * clones->must_yield, so that we stop serving clients. */
+/* Sets clones->must_yield if our cluster (`self`) must stop serving because a
+ * duplicate ranks higher. Two duplicates that both served would diverge.
+ * `first` is the highest-ranked duplicate found. */
 void clones_decide(struct clones *clones, const struct cluster_clone *self,
                    const struct cluster_clone *first);
 
-/* Returns true if we need a newly connected peer's HTTP address, for one of two
- * purposes:
- * - To check whether it restored the same backup as we did.
- * - To repeat our request to join its cluster, if a restart interrupted the
- *   join. */
+/* Returns true if the program should contact a newly connected peer over HTTP.
+ * That is needed if the peer's cluster looks like a duplicate of ours. It is
+ * also needed to resume an interrupted attempt to join the peer's cluster. */
 bool clones_should_probe(const struct server *server,
                          const struct net_hello *hello);
 
-/* Returns true while a freshly restored server must delay client requests. The
- * same data may have been restored on another machine too. If both served
- * clients, their data would diverge, so this server first looks for the
- * other. */
+/* Returns true while a restored server is checking whether its backup was also
+ * restored on another machine. Clients must wait meanwhile, because two copies
+ * that both accept writes would diverge. */
 bool clones_in_grace_period(const struct server *server);
 
 /* Returns true if this server must reject client requests, and then writes

@@ -159,10 +159,9 @@ static void finish_change(struct server *server,
 {
     const enum request_outcome outcome = bytes[REPLY_OUTCOME_AT];
     const struct request_params *params = request_params_of(change->request);
-    /* A follower normally answers its client only after applying the new
-     * configuration. But a follower that is being removed may never receive
-     * that configuration, so it answers as soon as the leader reports
-     * success. */
+    /* True if the membership change that we forwarded removes this server. We
+     * then cannot wait for the new configuration before answering our client,
+     * because it may never reach us. */
     const bool removes_self = params->change == REQUEST_MEMBERS_REMOVE &&
                               params->members[0].id == server->status.raft.id;
 
@@ -174,8 +173,8 @@ static void finish_change(struct server *server,
                           (int)(byte_count - REPLY_REASON_AT),
                           (const char *)bytes + REPLY_REASON_AT);
     }
-    /* Any other outcome means that the server we asked is no longer the leader.
-     * We keep the membership change, and will send it to the next leader. */
+    /* If neither branch above ran, the server that we asked is no longer the
+     * leader. Keep the membership change, to send it to the next leader. */
 }
 
 static void handle_reply(struct server *server, const uint8_t *bytes,
@@ -216,9 +215,8 @@ static void send_reply(void *self, const struct request_result *result)
     free(requester);
 }
 
-/* Puts a membership change that a follower forwarded into this server's request
- * queue. If memory runs out, the change is dropped and times out on the
- * follower. */
+/* Queues a membership change that was received from a follower. If memory runs
+ * out, the change is dropped and times out on the follower. */
 static void submit(struct server *server, raft_server_id from, uint64_t id,
                    const struct request_params *params)
 {

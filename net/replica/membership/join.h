@@ -26,12 +26,12 @@ struct self_bootstrap {
     /* The last peer that connected to our address expecting a different server
      * id. Kept so that error messages can name that peer. */
     struct net_hello expected_by;
-    /* The last time that a peer connected to our address, but asked for a
-     * server id other than ours; 0 if never. */
+    /* When another cluster last looked for one of its members at our address; 0
+     * if never. We may have been that member before losing our disk. */
     uint64_t expected_ns;
-    /* After we create a cluster, client requests wait until this time. We may
-     * have lost our disk and forgotten an earlier cluster. The wait lets its
-     * members connect to us and reveal the mistake. */
+    /* After we create a cluster, client requests wait until this time. If we
+     * belonged to another cluster before losing our disk, its members should
+     * contact us by then. */
     uint64_t grace_until_ns;
     bool warned;
 };
@@ -50,14 +50,14 @@ struct join {
      * addresses. */
     struct net_target inbound_members[RAFT_MAX_SLOTS];
     size_t inbound_member_count;
-    /* True if inbound_members has changed since the last join_dial(). */
+    /* True if we have learned the address of another member, and have yet to
+     * connect to it. */
     bool needs_redial;
     /* Identifies the peer that is asking this server to leave its single-server
      * cluster and join the peer's cluster. All zero if no peer is asking. */
     struct net_hello switch_requested_by;
-    /* The id of the cluster that this server last refused to join. If that
-     * cluster repeats its request within a minute of the previous one, the
-     * refusal is not logged. */
+    /* The id of the cluster that this server last refused to join. Used to
+     * avoid logging the same refusal repeatedly. */
     uint64_t declined_cluster;
     /* The time at which this server last refused to join the cluster
      * `declined_cluster`. Used to rate-limit the log messages about
@@ -77,15 +77,16 @@ struct join {
     char rejection_reason[JOIN_REASON_BYTES];
 };
 
-/* Connects to the servers listed in --peers, and to any members that have
- * contacted us. Used while this server has no cluster configuration yet. */
+/* Connects to the servers in --peers, and to those in join.inbound_members. A
+ * server uses this to reach its peers until it has a configuration that lists
+ * them. */
 void join_dial(struct server *server);
 
-/* Handles the handshake of a newly connected peer:
- * - If the peer is in our configuration but has not joined a cluster yet,
- *   invites it into our cluster.
- * - If we have no configuration yet, saves the peer's address so that we can
- *   connect back. */
+/* Handles the handshake of a newly connected peer. If we list the peer as a
+ * member but it does not know that yet, invites it to join.
+ *
+ * If we have no configuration yet, saves the peer's address, so that we can
+ * open our own connection for sending to it. */
 void join_on_hello(struct server *server, const struct net_hello *hello);
 /* Records that the peer `by` has invited this server into its cluster. The next
  * join_poll() joins that cluster. The invitation is ignored if this server
@@ -122,8 +123,8 @@ void bootstrap_wait_reason(const struct server *server, char *reason,
 /* Checks that all initial servers run the same application with the same
  * --peers list. Different lists could produce two clusters.
  *
- * If the check has not passed yet, `reason` says why. Otherwise `reason` is
- * left unchanged, so initialize it with bootstrap_wait_reason(). */
+ * Call this after bootstrap_wait_reason(), with the same `reason` buffer.
+ * Create the cluster only if `reason` is empty after both calls. */
 void bootstrap_check_peers(struct server *server, char *reason, size_t bytes);
 
 /* Returns true if the sender of `hello` is one of the servers listed in
@@ -144,33 +145,29 @@ int bootstrap_alone(struct server *server);
  * has accepted no write. */
 bool self_bootstrap_is_empty(const struct server *server);
 
-/* Records that the peer `by` connected to our address expecting a different
- * server id. The likely cause is that we lost our data directory, and with it
- * our old id. */
+/* Records that another cluster looked for one of its members at our address. We
+ * may have been that member before losing our disk. The `by` argument
+ * identifies the server that connected. */
 void self_bootstrap_on_expected(struct server *server,
                                 const struct net_hello *by);
 
-/* Returns true while client requests must wait, for about a second after this
- * server creates a cluster.
- *
- * The server may have lost its disk, and so forgotten its real cluster. That
- * cluster's members dial it every second, which reveals the mistake. */
+/* Returns true for about a second after this server creates a cluster; client
+ * requests must wait meanwhile. If the server belonged to another cluster
+ * before losing its disk, that cluster will contact it within this time. */
 bool self_bootstrap_in_grace_period(struct server *server);
 
-/* Returns true if this server must reject requests, and then writes advice for
- * the operator to `reason`.
+/* Returns true if this server seems to have created its cluster by mistake,
+ * after losing its disk. The evidence is that its cluster is empty, and another
+ * cluster expects a member at its address.
  *
- * This happens when a server loses its disk and mistakenly creates a new
- * cluster. Serving from that cluster would show clients an empty store. */
+ * The server must then reject requests. Advice for the operator is written to
+ * `reason`. */
 bool self_bootstrap_must_yield(const struct server *server, char *reason,
                                size_t bytes);
 
-/* Returns true if this server must reject requests, because another cluster
- * should be serving its clients. Writes an explanation into the `reason`
- * buffer.
- *
- * This can happen after a server loses its disk (self_bootstrap.c), or after
- * one backup is restored on two machines (clones.h). */
+/* Returns true if this server must reject requests, because its cluster is an
+ * accidental duplicate of another. Writes an explanation to `reason`. See
+ * self_bootstrap.c and clones.h for how duplicates arise. */
 bool join_must_yield(const struct server *server, char *reason, size_t bytes);
 
 /* ---- not_ready.c --------------------------------------------------------- */

@@ -9,10 +9,9 @@ void leader_transfer_submit(struct server *server, struct request *request)
 {
     struct leader_transfer *leader_transfer = &server->leader_transfer;
     const raft_server_id to = request_params_of(request)->to;
-    /* Reject the request if another client is still waiting for a leadership
-     * transfer, because we can track only one. The Raft core's own check is not
-     * enough: the core may give up on a transfer before we have answered that
-     * client. */
+    /* We can track only one transfer request, so reject a second. The Raft core
+     * might accept it, because the core can abandon the first transfer before
+     * we have answered its client. */
     const enum raft_error error = leader_transfer->request != NULL
                                       ? RAFT_EBUSY
                                       : raft_node_transfer(server->node, to);

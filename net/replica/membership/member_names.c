@@ -42,11 +42,9 @@ static bool all_read_names(const struct server *server,
     return true;
 }
 
-/* Returns true if member names may be stored in the new configuration. Old
- * versions of this software cannot decode names.
- *
- * Names are allowed if they are already in use. Otherwise, every current and
- * new member must run a version that supports them. */
+/* Returns true if the new configuration may include the members' names. That
+ * requires every current and new member to run software that can decode names.
+ * The check is skipped if the members have names already. */
 static bool may_have_names(const struct server *server,
                            const struct raft_config *now,
                            const struct raft_member *members, size_t count)
@@ -66,9 +64,8 @@ bool member_names_supported(const struct server *server,
 
 /* ---- Finding each member's name ------------------------------------------ */
 
-/* Returns the name of server `id`, or "" if it has none. A name that merely
- * repeats the server's address counts as none, because it would be misleading
- * after the server moves. */
+/* Returns the name of server `id`, or "" if it has none. An address used as a
+ * name is ignored, because the server's address may change later. */
 const char *member_names_announced(const struct server *server,
                                    raft_server_id id)
 {

@@ -17,15 +17,15 @@
 enum {
     /* The longest that we wait for a new server to answer our connection. */
     DIAL_S = 6,
-    /* The operator may have started the new server as a single-server cluster.
-     * We wait this long for it to leave that cluster and join ours. */
+    /* How long we wait for a server that is being added to leave its own
+     * cluster, once we have asked it to. A server has its own cluster if it was
+     * started with --bootstrap. */
     SWITCH_S = 3,
     /* We always give a new server at least this long to answer our connection,
      * even if the client's request is about to time out. */
     MIN_DIAL_MS = 200,
-    /* If a member comes back with a new id after a disk wipe, we must reconnect
-     * to it. We may notice just before our deadline, so we extend the deadline
-     * to leave this much time. */
+    /* The minimum time allowed for reconnecting to a member, once we discover
+     * that it has restarted with a new id. */
     REPLACEMENT_MS = 1000
 };
 
@@ -111,7 +111,7 @@ static void dial(struct server *server, bool request_switch)
     net_set_targets(server->net, targets, count);
 }
 
-/* ---- Detecting a new server at an existing member's address -------------- */
+/* ---- Members with wiped disks -------------------------------------------- */
 
 static void redial_members(struct server *server)
 {
@@ -216,8 +216,9 @@ static void merge_duplicate(struct server *server, size_t i, raft_server_id id)
     for (size_t j = 0; j < c->wanted.member_count; j++) {
         struct raft_member *member = &c->wanted.members[j];
 
-        /* If the remaining entry's address is unreachable or outdated, use the
-         * duplicate entry's address instead. */
+        /* The member list names server `id` twice, at positions i and j, and we
+         * keep entry j. If j's address is unreachable or outdated, replace it
+         * with i's. */
         if (member->id == id && peer_at(server, member->address, &peer) &&
             (!peer.open || peer.moved_to[0] != '\0')) {
             memcpy(member->address, c->wanted.members[i].address,
@@ -249,8 +250,8 @@ check_compatible(const struct server *server, const struct net_peer_stats *peer,
     return NEW_MEMBERS_READY;
 }
 
-/* Learns the id of member `i` of the new configuration, from the server that
- * answers at the member's address. The id stays 0 until a server answers. */
+/* Learns the id of new member `i` from the server that answers at its address.
+ * The operator supplies only an address, so the id is 0 until then. */
 static enum new_members_state identify(struct server *server, size_t i,
                                        char *reason, size_t bytes)
 {
@@ -358,15 +359,15 @@ static enum new_members_state identify_all(struct server *server, uint64_t now,
 
 /* ---- Asking a new server to leave its own cluster and join ours ---------- */
 
-/* Asks each new server that runs its own single-server cluster to leave it and
- * join ours. */
+/* Asks the servers being added to leave their own clusters and join ours. A
+ * server has its own cluster if it was started with --bootstrap. */
 static void ask_to_switch(struct server *server)
 {
     struct changes *c = &server->changes;
 
-    /* A server alone in an empty cluster may abandon it to join another
-     * (switch_cluster.c). Give up that option first. If we left, the servers
-     * that are joining us would lose their leader. */
+    /* Before asking others to join our cluster, commit to staying in it
+     * ourselves. Otherwise we could move to another cluster (switch_cluster.c),
+     * and leave them without a leader. */
     server_finalize_cluster_id(server);
     c->switch_requested = true;
     c->new_members_deadline_ns = net_clock_ns() + SWITCH_S * NS_PER_S;
@@ -422,8 +423,9 @@ enum new_members_state new_members_poll(struct server *server, char *reason,
 
 /* ---- Explaining why a membership change failed --------------------------- */
 
-/* Writes to `reason` why adding servers failed. Returns true if the cause is a
- * new server that is reachable, but ignored our request to join the cluster. */
+/* A server accepts an invitation to our cluster by announcing our cluster id.
+ * So a new server that is connected, but has not announced that id, counts as
+ * having declined. */
 bool new_members_declined(const struct server *server, char *reason,
                           size_t bytes)
 {

@@ -147,9 +147,9 @@ void not_ready_leaderless_reason(const struct server *server, char *reason,
                           reason, bytes);
     } else if (voters.yes >= voters.majority &&
                (status.writes_vote || status.role == RAFT_CANDIDATE)) {
-        /* A majority is connected, so the election in progress should end
-         * quickly. If it drags on, the likely cause is a slow disk: each server
-         * must store its vote before replying. */
+        /* A majority is connected and an election is in progress. Report a slow
+         * disk as the likely cause of the delay, because each server must store
+         * its vote before replying. */
         snprintf(reason, bytes,
                  "no leader is known yet: %zu of %zu members up; the election "
                  "is waiting for %s to save a vote",

@@ -11,13 +11,13 @@
 #include "net/replica/server.h"
 
 enum {
-    /* How long client requests wait after this server creates a cluster. We may
-     * have lost our disk and forgotten an earlier cluster. Its members dial us
-     * every second, so this is long enough to find out. */
+    /* How long client requests wait after this server creates a cluster. If it
+     * belonged to another cluster before losing its disk, that cluster will
+     * contact it within a second. */
     GRACE_MS = 1100,
-    /* How long we reject clients after another cluster dials our address and
-     * asks for a different server id. That id was probably ours, until we lost
-     * our disk and generated a new one. */
+    /* How long we reject clients after another cluster looks for one of its
+     * members at our address. We were probably that member, so our clients'
+     * real data is in that cluster. */
     EXPECTED_FOR_MS = 5000
 };
 
@@ -47,9 +47,9 @@ bool self_bootstrap_must_yield(const struct server *server, char *reason,
     const struct self_bootstrap *self_bootstrap = &server->join.self_bootstrap;
     const char *const join = server->options->join;
 
-    /* A server that loses its disk restarts with no data and a new id, while
-     * its old cluster keeps dialing it under the old id. Reject clients only if
-     * we see both signs. */
+    /* Keep serving unless our cluster is empty and another cluster recently
+     * looked for a member at our address. That combination suggests that we
+     * lost our disk, and created this cluster by mistake. */
     if (!self_bootstrap_is_empty(server) || self_bootstrap->expected_ns == 0 ||
         net_clock_ns() - self_bootstrap->expected_ns >
             EXPECTED_FOR_MS * NS_PER_MS) {

@@ -3,8 +3,8 @@
  * switch_cluster.c - moves a server from its own single-server cluster into
  * another cluster, whose leader wants to add it as a member.
  *
- * Moving discards the server's log. The server therefore refuses once its own
- * cluster has accepted a write or added a member. */
+ * Moving erases the server's log. It is therefore allowed only if the server
+ * has never accepted a write or added a member. */
 #include <stdio.h>
 
 #include "net/replica/membership/clone_id.h"
@@ -52,8 +52,8 @@ static int discard_old_cluster(struct server *server, uint64_t into)
 {
     struct storage_error error;
 
-    /* No write can be pending, because a server refuses to switch to another
-     * cluster once it has proposed a write. */
+    /* We are leaving our cluster, which is allowed only if we have never
+     * proposed a write. So no write can be pending. */
     raft_assert(server->pending.count == 0);
     reads_complete_all(server, REQUEST_NOT_LEADER);
     writes_complete_all(server, REQUEST_NOT_LEADER);
@@ -124,17 +124,16 @@ static int switch_to(struct server *server, const struct net_hello *by)
     return 0;
 }
 
-/* Returns true if this server may leave its own cluster for `cluster_id`.
- * Leaving erases the log, so the server must never have accepted a write or
- * added a member.
- *
- * A server restored from a backup may join only a cluster restored from the
- * same backup. */
+/* Returns true if this server may accept a request to join the cluster
+ * `cluster_id`. Joining erases our log, so it is forbidden once we have
+ * accepted a write or added a member. */
 static bool may_switch_to(const struct server *server, uint64_t cluster_id)
 {
     const struct storage_identity *const identity =
         storage_identity(server->storage);
 
+    /* If we hold data from a backup, join only a cluster that was restored from
+     * the same backup. Otherwise that data would be lost. */
     return identity->is_provisional &&
            (!clones_is_restored(server) ||
             clone_ids_related(identity->cluster_id, cluster_id));

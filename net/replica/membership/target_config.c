@@ -77,11 +77,9 @@ bool target_config_is_replaced(const struct server *server,
     return false;
 }
 
-/* Copies the current voters into the new member list.
- *
- * There is one exception. A voter whose disk was wiped comes back with a new
- * id. If the request adds that voter's address again, its old id is left out of
- * the list. */
+/* Copies the current voters into the new member list. Skips a voter that the
+ * request is adding again under a new id, as happens after its disk is
+ * wiped. */
 static void keep_current_voters(struct server *server,
                                 const struct request_params *params)
 {

@@ -66,16 +66,17 @@ static int dry_open(void *self, int directory, const char *name, int flags)
 {
     const struct file_ops *const real = real_of(self);
     const bool is_new = (flags & O_EXCL) != 0;
-    /* A dry run must not create a file, but the caller still needs a valid
-     * descriptor. Any existing file will do, because a dry run skips all
-     * writes. We use the data directory's lock file. */
+    /* If asked to create a file, open the existing file named "lock" instead.
+     * The caller needs some descriptor to write to, and all writes are
+     * discarded anyway. */
     const int handle =
         real->open(real->self, directory, is_new ? "lock" : name, O_RDONLY);
 
     if (handle < 0 && errno == ENOENT &&
         (is_new || strcmp(name, "lock") == 0)) {
-        /* The "lock" file is missing, and a dry run must not create it. Return
-         * a descriptor for the directory as a stand-in. */
+        /* The data directory has no lock file, and we must not create one. Open
+         * the directory itself instead; any descriptor will do, because all
+         * writes are discarded. */
         return real->open(real->self, directory, ".", O_RDONLY);
     }
     return handle;

@@ -15,8 +15,8 @@
 
 struct dry_run_files {
     const struct file_ops *real;
-    /* True if the data directory had no identity file (server and cluster ids),
-     * so that the storage code tried to create one. */
+    /* True if a real run would have written the identity file, which holds the
+     * server and cluster ids. This shows that the data directory had none. */
     bool wrote_identity;
 };
 

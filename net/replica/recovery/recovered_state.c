@@ -5,8 +5,8 @@
 #include "net/replica/recovery/recovered_state.h"
 
 /* Returns true if the log continues from the snapshot: it contains the
- * snapshot's last entry, or starts right after that entry. A starting server
- * keeps only such a log (as in Figure 13). */
+ * snapshot's last entry, or starts right after that entry. Otherwise a starting
+ * server discards the log (as in Figure 13). */
 static bool holds_last_of(const struct raft_slice *log,
                           const struct raft_snapshot *snapshot)
 {

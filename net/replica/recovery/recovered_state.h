@@ -30,9 +30,9 @@ struct recovered_state {
     struct raft_config config;
 };
 
-/* Fills in the terms, indexes and configuration from the result of
- * storage_load(). Returns 0, or the index of a configuration entry that cannot
- * be decoded. */
+/* Summarizes the log and snapshot from storage_load() in *recovered_state.
+ * Returns 0 on success. If a configuration entry cannot be decoded, returns
+ * that entry's index. */
 raft_index recovered_state_read(const struct raft_start *start,
                                 struct recovered_state *recovered_state);
 
@@ -41,11 +41,10 @@ raft_index recovered_state_read(const struct raft_start *start,
 bool recovered_state_is_sole_voter(
     const struct recovered_state *recovered_state);
 
-/* Returns true if this data directory must be rewritten before its server can
- * run as a cluster of one. That is the case if any of these holds:
- * - The configuration does not let the server elect itself alone.
- * - Some of the data is corrupt.
- * - An earlier rewrite was interrupted. */
+/* Returns true if recovery from quorum loss (--force-new-cluster) has work to
+ * do in this data directory. There is nothing to do if the server is already
+ * the only voter, its data is intact, and no earlier recovery was
+ * interrupted. */
 bool recovered_state_needs_recovery(
     const struct recovered_state *recovered_state);
 

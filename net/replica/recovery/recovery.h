@@ -2,13 +2,13 @@
  *
  * recovery.h - backups, and recovery after a cluster has lost its majority.
  *
- * There are two ways to recover: restore a backup, or rewrite one surviving
- * server's data directory. Both create a single-server cluster with a new id,
- * so that servers of the old cluster can never talk to it.
+ * Recovery creates a single-server cluster from a backup, or from a surviving
+ * server's data directory. It gets a new cluster id, so that the old cluster's
+ * servers cannot talk to it.
  *
- * Functions that return an int return 0 on success. On failure, they fill in
- * *error and return an exit code from server.h; they log nothing. Only
- * recovery_open_backup() may be used on a running server. */
+ * The server must be stopped, unless a comment says otherwise. Functions that
+ * return an int return 0 on success. On failure, they fill in *error and return
+ * an exit code from server.h, without logging. */
 #ifndef NET_REPLICA_RECOVERY_RECOVERY_H
 #define NET_REPLICA_RECOVERY_RECOVERY_H
 
@@ -29,10 +29,10 @@ struct recovery_machine {
      * entry. That happens if the data directory was written by a different
      * application, or by a newer version. */
     bool (*can_apply)(const struct raft_entry *entry);
-    /* Optional; for state machines that store log indexes, for example as the
-     * versions of keys. Recovery restarts the log at a much higher `index`.
-     * This callback updates the indexes in the state, `held`, before it is
-     * saved as a snapshot. */
+    /* Optional. Recovery restarts the log at `index`, above all old indexes, so
+     * that none is reused. This callback lets the state machine adjust any
+     * indexes in its state, `held`, before that is saved. For example, raftd
+     * sets every key's version to `index`. */
     void (*rebase)(void *held, raft_index index);
 };
 
@@ -44,13 +44,12 @@ struct recovery_directory {
 
 /* ---- backup.c ------------------------------------------------------------ */
 
-/* Opens and verifies the server's newest snapshot, for use as a backup. The
- * file stays readable even if a newer snapshot replaces it. On failure, returns
- * NULL and fills in *error.
+/* Opens and verifies a running server's newest snapshot, for use as a backup.
+ * The file stays readable even if a newer snapshot replaces it. On failure,
+ * returns NULL and fills in *error.
  *
- * Any thread may call this, but only after server_finalize_cluster_id(). Before
- * that, the event loop could close the storage while this function is using
- * it. */
+ * Any thread may call this, but only after server_finalize_cluster_id(). Until
+ * then, the server could move to another cluster, which closes its storage. */
 struct snapshot_file_reader *recovery_open_backup(struct server *server,
                                                   struct storage_error *error);
 

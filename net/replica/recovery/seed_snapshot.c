@@ -11,15 +11,14 @@
 
 #include "net/clock.h"
 
-/* We need an index higher than any that was used before the recovery, even in
- * entries that are now lost. The number of microseconds since 1970 is high
- * enough, because no log grows by one entry per microsecond.
- *
- * JSON clients can handle that number: a double holds it exactly until the year
- * 2255. */
+/* The recovered log must start above every index that the old cluster used,
+ * even in lost entries. The time in microseconds since 1970 is high enough,
+ * because no log grows by a million entries per second. */
 int seed_snapshot_choose_index(raft_index last, raft_index *index,
                                struct storage_error *error)
 {
+    /* JSON clients can handle so large an index: a double holds it exactly
+     * until the year 2255. */
     *index = net_time_us();
     if (*index > last) {
         return 0;

@@ -10,26 +10,23 @@
 
 #include "net/replica/recovery/recovery.h"
 
-/* Sets *index to the first log index of a recovered cluster: the current time
- * in microseconds. Clients may remember the old cluster's indexes, so the new
- * ones must be higher.
+/* Chooses the *index at which a recovered cluster's log starts. It must exceed
+ * `last`, the old log's last index, because clients may remember old indexes.
  *
- * Returns 0, or -1 with *error set if the time does not exceed `last`, the old
- * log's last index. */
+ * The index comes from the clock. Returns 0, or -1 with *error set if the clock
+ * is too far behind. */
 int seed_snapshot_choose_index(raft_index last, raft_index *index,
                                struct storage_error *error);
 
 /* Saves the state machine as a recovered cluster's first snapshot, with this
- * server as the only member. Returns 0, or -1 with *error set.
- *
- * Before the call, set of->last_term to the snapshot's term, and of->last_index
- * to the old log's last index.
- *
- * On success, *of describes the new snapshot. Its index is higher than the one
- * passed in, so that no old index is reused. */
+ * server as the only member. Returns 0, or -1 with *error set. */
 int seed_snapshot_write(struct storage *s,
                         const struct recovery_machine *machine,
-                        const char *address, struct raft_snapshot *of,
-                        struct storage_error *error);
+                        const char *address,
+                        /* In: last_term is the term for the snapshot, and
+                         * last_index is the old log's last index. Out:
+                         * describes the new snapshot, which has a higher
+                         * index. */
+                        struct raft_snapshot *of, struct storage_error *error);
 
 #endif

@@ -83,9 +83,9 @@ static int load(struct survivor *survivor)
     if (storage_load(survivor->storage, &survivor->start, error) == 0) {
         return read_loaded(survivor);
     }
-    /* storage_load() uses STORAGE_EIO with no errno to report that an earlier
-     * recovery of this directory was interrupted (storage.h). Resume that
-     * recovery, with the same cluster id. */
+    /* This particular error means that an earlier recovery was interrupted (see
+     * storage.h). Resume it, keeping the cluster id that it had already
+     * stored. */
     if (error->problem == STORAGE_EIO && error->errno_value == 0) {
         survivor->state->is_unfinished = true;
         return begin_and_load(survivor, survivor->state->identity.cluster_id);

@@ -20,11 +20,12 @@ static bool can_queue_chunk(const struct server *server)
            MAX_QUEUED_BYTES;
 }
 
-/* Makes the leader stop sending a snapshot that we have failed to store, by
- * pretending that the transfer is complete. Copies `message` to *rest,
- * stretches the copy's length to the end of the file, and returns `rest`.
+/* Stops the leader from sending the rest of a snapshot that we have failed to
+ * store. We ask for the snapshot again later.
  *
- * Raft acknowledges the fake chunk, but nothing is stored or installed. */
+ * Returns `rest`, filled with a copy of `message` that claims to hold all
+ * remaining bytes of the file. Raft acknowledges those bytes, so the leader has
+ * nothing left to send. Nothing is stored or installed. */
 static const struct raft_message *
 claim_remaining_bytes(const struct raft_message *message,
                       struct raft_message *rest)
@@ -53,8 +54,9 @@ snapshots_filter_chunk(const struct server *server,
     if (!can_queue_chunk(server)) {
         return NULL;
     }
-    /* If we have failed to store this snapshot, cut its transfer short.
-     * snapshots_retry_poll() restarts the transfer after a delay. */
+    /* If we have failed to store this snapshot, its remaining chunks are
+     * useless. Pretend that they have all arrived, so that the leader stops
+     * sending them. */
     return chunk->offset < chunk->file_bytes &&
                    snapshot_retry_waits_for(&server->snapshots.retry, &id)
                ? claim_remaining_bytes(message, rest)
@@ -69,8 +71,8 @@ void snapshots_store(void *self, const struct raft_install_snapshot *chunk)
 
     if (snapshot_retry_waits_for(&s->retry, &id)) {
         /* We have already failed to store this snapshot, so discard the chunk.
-         * Do not read its data: the chunk may be a fake from
-         * claim_remaining_bytes(), whose byte_count exceeds its buffer. */
+         * Do not read its data: we may have inflated byte_count to end the
+         * transfer early (see claim_remaining_bytes()). */
         return;
     }
     if (chunk->offset == 0) {
@@ -127,9 +129,9 @@ void snapshots_retry_poll(struct server *server)
     struct snapshot_retry *retry = &server->snapshots.retry;
 
     if (retry->waits && leader_has_changed(server)) {
-        /* The leader has changed since we failed to store its snapshot. Ask the
-         * new leader for a snapshot without further delay, because the old
-         * leader's file may have been at fault. */
+        /* The snapshot that we failed to store came from the previous leader,
+         * whose file may have been corrupt. So ask the new leader for a
+         * snapshot at once. */
         retry->until_ns = 0;
     }
     if (snapshot_retry_is_due(retry, net_clock_ns())) {
@@ -144,9 +146,9 @@ void snapshots_on_stored(struct server *server,
 {
     struct snapshots *s = &server->snapshots;
 
-    /* This snapshot is safely on disk, so forget earlier failures to store one.
-     * The exception is a later transfer that failed meanwhile: we must still
-     * ask the leader to repeat that transfer. */
+    /* Storing a snapshot succeeded, so reset the retry backoff. But keep any
+     * retry that is scheduled: it belongs to a newer transfer, which has
+     * failed. */
     if (!s->retry.waits) {
         s->retry = (struct snapshot_retry){0};
     }

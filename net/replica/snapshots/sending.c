@@ -40,10 +40,9 @@ static void verify_file(struct server *server)
     }
 }
 
-/* Handles a follower that received a whole snapshot but needs it again. Logs a
- * warning, and checks whether our snapshot file is corrupt. If this keeps
- * happening, the warnings and checks become less frequent (exponential
- * backoff). */
+/* Handles a follower that asks again for a snapshot that it received in full.
+ * It may have found the snapshot corrupt, so log a warning and verify our file.
+ * Both steps are rate-limited. */
 static void on_transfer_restarted(struct server *server,
                                   struct snapshots_peer *peer)
 {

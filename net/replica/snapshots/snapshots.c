@@ -49,9 +49,8 @@ int snapshots_open(struct server *server, const struct raft_snapshot *newest)
         }
         s->file_bytes = newest->byte_count;
     }
-    /* A snapshot is due once the log has grown far enough past this baseline.
-     * Lower the baseline by the size of the log loaded at startup, so that a
-     * restart does not postpone the snapshot. */
+    /* Count the log that was loaded at startup as growth since the last
+     * snapshot. Otherwise every restart would postpone the next snapshot. */
     s->wal_bytes_at_newest =
         snapshots_wal_bytes_written(server) - loaded_bytes(server);
     s->thread = snapshot_thread_start(server->storage, &server->machine,

@@ -35,9 +35,8 @@ struct snapshots_peer {
     struct snapshot_id of;
     /* True once the follower has acknowledged every byte of the snapshot. */
     bool has_all;
-    /* If a follower receives a whole snapshot and then asks for it again, our
-     * file may be corrupt. We then log a warning and verify the file. This
-     * backoff limits how often. */
+    /* Limits how often we verify our snapshot file and log a warning, when this
+     * follower keeps asking for the same snapshot again. */
     struct snapshot_retry again;
 };
 
@@ -123,11 +122,13 @@ uint64_t snapshots_wal_bytes_written(const struct server *server);
 
 /* ---- receiving.c -------------------------------------------------------- */
 
-/* Returns the message to pass to Raft for an incoming snapshot chunk:
- * - Normally, `message` itself.
- * - NULL if our disk is too far behind. The leader will resend the chunk.
- * - A fake last chunk, written to *rest, if we have failed to store this
- *   snapshot. Raft acknowledges it, so the leader stops sending. */
+/* Returns the message to pass to Raft for an incoming snapshot chunk, normally
+ * `message` itself. Returns NULL if our disk is too far behind; the leader will
+ * resend the chunk.
+ *
+ * If we have failed to store this snapshot, returns a substitute in *rest that
+ * ends the useless transfer early. The snapshot is not installed, and we ask
+ * for it again later. */
 const struct raft_message *
 snapshots_filter_chunk(const struct server *server,
                        const struct raft_message *message,
@@ -146,9 +147,8 @@ void snapshots_on_stored(struct server *server,
 /* Logs a failure to store the leader's snapshot, and schedules a retry. */
 void snapshots_on_store_failed(struct server *server,
                                const struct snapshot_id *id, const char *error);
-/* On a follower that failed to store a snapshot, waits for the retry delay and
- * then tells Raft about the failure. Raft then asks the leader for the snapshot
- * again. Called once per event loop iteration. */
+/* Asks the leader again for a snapshot that we failed to store, if the retry
+ * delay has passed. Never blocks; called once per event loop iteration. */
 void snapshots_retry_poll(struct server *server);
 
 /* ---- sending.c ---------------------------------------------------------- */

@@ -11,8 +11,9 @@ enum {
      * The delay is long, because the cause of the failure is unlikely to go
      * away soon. */
     REWRITE_S = 60,
-    /* We put off a new snapshot while a follower is receiving the previous one.
-     * Meanwhile, the log may grow to about this many times its normal limit. */
+    /* Limits how long a snapshot is postponed while a follower receives the
+     * previous one. The wait ends when the log has grown by this factor times
+     * (snapshot_log_bytes + the previous snapshot's size). */
     SEND_GROWTH_FACTOR = 4
 };
 
@@ -88,10 +89,9 @@ void snapshots_submit(struct server *server, struct request *request)
         return;
     }
     if (request_params_of(request)->is_backup || clones_is_restored(server)) {
-        /* The operator may rely on this snapshot as a backup. A server with no
-         * writes yet may erase its files to join another cluster
-         * (membership/switch_cluster.c). Forbid that from now on, so that the
-         * snapshot survives. */
+        /* The operator may rely on this snapshot as a backup. So commit to
+         * staying in this cluster, because moving to another would erase the
+         * snapshot (membership/switch_cluster.c). */
         server_finalize_cluster_id(server);
     }
     raft_node_status(server->node, &status);
@@ -179,9 +179,9 @@ static bool is_due(struct server *server)
         return false;
     }
     raft_node_status(server->node, &status);
-    /* A follower that is receiving our current snapshot would have to start
-     * over if we took a new one. So let it finish first, unless the log has
-     * grown far too large. */
+    /* Postpone the snapshot while a follower is receiving the previous one,
+     * because that transfer would have to start over. But do not let the log
+     * grow without limit meanwhile. */
     return !status.sending_snapshot ||
            grown > SEND_GROWTH_FACTOR * (min_growth + s->file_bytes);
 }

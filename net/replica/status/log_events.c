@@ -209,9 +209,9 @@ static void log_own_address(const struct server *server,
     log_end(&line);
 }
 
-/* Returns a label for this configuration's stage in a membership change
- * (section 6). The stages are: new servers catching up as learners, joint
- * consensus, and voters only. */
+/* Returns a label for this configuration: "C_old,new" during joint consensus
+ * (section 6), "learners" while new servers catch up, and otherwise
+ * "voters". */
 static const char *phase_of(const struct raft_config *config)
 {
     return config->is_joint                   ? "C_old,new"

@@ -96,9 +96,9 @@ static bool may_be_missing_data(const struct server *server)
              join_must_yield(server, reason, sizeof reason)));
 }
 
-/* Returns true if the member names and addresses in server->status are up to
- * date. Also marks them as up to date, so the caller must refresh them if the
- * result is false. */
+/* Returns false if the member names and addresses in server->status are
+ * outdated. The caller must then refresh them, because each change is reported
+ * only once. */
 static bool are_names_current(struct server *server)
 {
     struct last_reported *last_reported = &server->last_reported;

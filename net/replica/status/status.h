@@ -44,11 +44,11 @@ struct last_reported {
 void status_on_append_entries(struct server *server,
                               const struct raft_message *message);
 /* Returns the end of the leader's lease, or 0 if there is none. Until then,
- * other threads may read the state machine without asking Raft.
- *
- * Pass true for `may_switch_cluster` if this server might erase its state to
- * join another cluster. It then gets no lease. */
+ * other threads may read the state machine without asking Raft. */
 uint64_t status_lease_until_ns(const struct server *server,
+                               /* True to grant no lease, because the state
+                                * could be erased while a thread reads it (see
+                                * membership/switch_cluster.c). */
                                bool may_switch_cluster);
 /* Brings server.status up to date. */
 void status_refresh(struct server *server);
