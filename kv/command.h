@@ -31,11 +31,12 @@ enum kv_operation_type {
     KV_PUT = 1,
     KV_DELETE = 2,
 
-    /* Outside a transaction, only KV_PUT and KV_DELETE can be batched. Any
-     * other operation must be the only one in its log entry. */
+    /* A log entry can hold several operations only if it is a transaction, or
+     * if they are all KV_PUT or KV_DELETE. */
 
-    /* Stores a value, unless the key already has the same value, value type and
-     * flags. KV_PUT, in contrast, always counts as a change to the key. */
+    /* Like KV_PUT, but does nothing if the key already has the same value,
+     * value type and flags. Clients that watch the key are then not woken
+     * needlessly. */
     KV_SET = 3,
     /* Compare-and-set: performs KV_SET only if the key was last changed at the
      * log index that the operation specifies. An index of 0 means that the key
@@ -44,8 +45,8 @@ enum kv_operation_type {
     /* Performs KV_SET and locks the key for the operation's session. Fails if
      * another session holds the lock. */
     KV_LOCK = 5,
-    /* Performs KV_SET and unlocks the key. Fails unless the operation's session
-     * holds the lock. */
+    /* Stores a value, like KV_SET, and also unlocks the key. Only the session
+     * that locked the key may do this; for any other, the operation fails. */
     KV_UNLOCK = 6,
     /* Deletes the key only if it was last changed at the log index that the
      * operation specifies. Also succeeds if the key is missing. */
@@ -68,9 +69,8 @@ enum kv_operation_type {
     /* Succeeds if the key exists and was last changed at the log index that the
      * operation specifies. */
     KV_CHECK_INDEX = 14,
-    /* Checks that the key exists, and that the client with the given session id
-     * has locked it (see KV_LOCK). An id of 0 checks that the key exists and is
-     * unlocked. */
+    /* Succeeds if the key exists and its lock holder is the given session. For
+     * an unlocked key, the holder is 0. */
     KV_CHECK_SESSION = 15,
     KV_CHECK_MISSING = 16
 };
@@ -86,20 +86,22 @@ struct kv_operation {
     size_t key_bytes;
     const uint8_t *value; /* the value to store; may be empty */
     size_t value_bytes;
-    /* Set the next three fields to 0 unless the operation's type uses them.
-     * KV_PUT and KV_DELETE use none of them. */
-    uint64_t flags; /* an opaque number that the client stores with the value */
+    /* An opaque number that KV_SET, KV_CAS, KV_LOCK and KV_UNLOCK store with
+     * the value. Set it to 0 for other types. */
+    uint64_t flags;
     /* The expected log index of the key's last change. Used by KV_CAS,
-     * KV_DELETE_CAS and KV_CHECK_INDEX. */
+     * KV_DELETE_CAS and KV_CHECK_INDEX. Must be 0 for other types. */
     raft_index index;
     /* The session id, for KV_LOCK, KV_UNLOCK, KV_SESSION_CREATE, KV_SESSION_END
-     * and KV_CHECK_SESSION. */
+     * and KV_CHECK_SESSION. Must be 0 for other types. */
     uint64_t session;
 };
 
-/* Zeroes the fields that the operation's type does not use (index, session,
- * flags or value length). Do not call this for operations that create or end a
- * session. */
+/* Zeroes the fields that this type of operation does not use. For example, a
+ * KV_DELETE gets an empty value.
+ *
+ * Do not call this to create or end a session. It would erase the value that
+ * holds a new session's settings. */
 void kv_operation_trim(struct kv_operation *operation);
 
 struct kv_command {

@@ -33,12 +33,13 @@ void kv_txn_free(struct kv_txn *txn)
     }
 }
 
-/* A client's lock on a key is stored in a separate record, which remains when a
- * transaction deletes a key prefix. Removing millions of such records at once
- * would delay heartbeats, so each call handles one key.
+/* When a transaction deletes a key prefix, the sessions that had locked those
+ * keys still list the locks. Each call cleans up after one key, because
+ * handling millions at once would delay heartbeats.
  *
- * Nobody sees the leftover records. Transactions never read them, and other
- * readers see the old map until the last call. */
+ * Nobody can notice the leftover locks. A transaction's operations never read a
+ * session's list, and clients see the old data until the cleanup is
+ * complete. */
 bool kv_txn_release_next_lock(struct kv *kv)
 {
     struct kv_deleted_tree *const tree =
@@ -50,8 +51,9 @@ bool kv_txn_release_next_lock(struct kv *kv)
         const struct kv_pair *const current =
             kv_tree_find(kv->root, key.key, key.key_bytes);
 
-        /* The transaction may have created the key again and locked it for the
-         * same client. In that case the lock must stay. */
+        /* Release the lock that was held on the deleted key. Skip this if the
+         * same session has since recreated and locked the key, later in the
+         * transaction. */
         if (current == NULL || current->session != deleted->session) {
             kv_mutate_unlock(kv, deleted->session, &key);
         }
@@ -154,14 +156,14 @@ enum kv_result kv_txn_apply(struct kv *kv, struct kv_command_reader reader)
         kv_txn_drop_deleted_trees(kv);
     }
     kv->rest.is_left = kv->deleted_tree_count > 0;
-    /* The transaction put the pairs and nodes that it removed on the garbage
-     * list, kv->gone. A rollback returns them to the tree, so take them off
-     * that list. Otherwise removing one again would link it into the list
-     * twice. */
+    /* The transaction has put the pairs that it deleted or replaced on the
+     * garbage list, kv->gone. A rollback revives those pairs, so take them off
+     * again. Otherwise a later write could add one a second time, and corrupt
+     * the list. */
     while (!holds && kv->gone != gone_before) {
-        /* Drop the garbage list's reference to its first item. An item that
-         * existed before the transaction survives, because the old tree still
-         * holds a reference. */
+        /* Take one item off the garbage list, and free it only if nothing else
+         * refers to it. The original data is safe, because the tree `before`
+         * still refers to it. */
         kv->gone = kv_tree_free(kv->gone, 1);
     }
     kv_tree_release_later(holds ? before : kv->root, &kv->gone);

@@ -18,11 +18,11 @@ enum { KV_TXN_READ_BYTES = 8 << 20, KV_TXN_PAIR_BYTES = 200 };
 
 struct kv_txn_result {
     enum kv_result result;
-    /* A counted reference that keeps the operation's result in memory. Read the
-     * result with kv_txn_each().
+    /* A counted reference that keeps the operation's result in memory, or NULL
+     * if the key does not exist. Read the result with kv_txn_each().
      *
-     * Points to the key's pair as the operation left it, or is NULL if the key
-     * is missing. For a read by prefix, points to the whole tree. */
+     * This is one key-value pair, except in a read by prefix. That read holds
+     * the whole tree, to avoid copying the matching pairs. */
     struct kv_item *held;
     /* For a read by prefix, the positions of the matching keys in sorted
      * order. */
@@ -41,11 +41,11 @@ struct kv_txn {
     struct kv_txn *next;
 };
 
-/* Asks for a transaction's results to be stored in *txn when its log entry is
- * applied. First zero *txn, and pick a unique nonzero ticket. Put that ticket
- * in both txn->ticket and the command that you submit.
+/* Registers *txn to receive a transaction's results when its log entry is
+ * applied. *txn must stay valid until kv_txn_end().
  *
- * The caller owns *txn, and must keep it valid until kv_txn_end(). */
+ * Before the call, zero *txn. Then put the same unique nonzero id in
+ * txn->ticket and in the transaction's command. */
 void kv_txn_begin(struct kv *kv, struct kv_txn *txn);
 
 /* Undoes kv_txn_begin(), so that `txn` no longer waits for results. Any results

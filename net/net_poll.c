@@ -116,14 +116,13 @@ static void handle_ready(struct net *net)
     }
 }
 
-/* Waits in select(), unless another thread has called net_wake().
- *
- * To save a system call, net_wake() interrupts select() only if `sleeping` is
- * set. This function sets `sleeping` and then reads wake_wanted. net_wake()
- * sets wake_wanted and then reads `sleeping`. At least one of them must see the
- * other's write, so no wake-up is lost. */
+/* Waits in select() for up to `ms` milliseconds, or until another thread calls
+ * net_wake(). */
 static int sleep_for(struct net *net, uint64_t ms)
 {
+    /* Keep this order, or a wake-up could be lost. An earlier net_wake() has
+     * set wake_wanted, which we check next. A later one sees `sleeping`, and
+     * interrupts select(). */
     atomic_store(&net->sleeping, true);
     if (atomic_load(&net->wake_wanted)) {
         ms = 0;
@@ -138,10 +137,8 @@ static int sleep_for(struct net *net, uint64_t ms)
         net_select_readable(&net->select_set, net->wake_fds.read_fd)) {
         net_wake_drain(&net->wake_fds);
     }
-    /* While wake_wanted is set, net_wake() assumes that a wake-up is pending
-     * and does not write to the pipe. So clear the flag after emptying the
-     * pipe, never before. Otherwise we could end up with the flag set and the
-     * pipe empty. */
+    /* We are awake now, so clear the request to wake up. While the flag is set,
+     * net_wake() assumes that a wake-up is pending, and does nothing. */
     atomic_exchange(&net->wake_wanted, false);
     errno = error;
     return count;

@@ -34,9 +34,9 @@ struct net_peer *net_peer_create(struct net *net,
  * nothing until it becomes writable. */
 void net_peer_flush(struct net *net, struct net_peer *peer)
 {
-    /* During the handshake, ignore `blocked` and try to write on every call.
-     * TLS holds back our data until the peer answers, and that answer may have
-     * arrived since the last try. */
+    /* After an incomplete write (`blocked`), an open connection waits until the
+     * socket is writable. A connection in its handshake retries anyway, because
+     * TLS may have been waiting for the peer's answer. */
     if (peer->state < NET_PEER_HANDSHAKING ||
         (peer->state == NET_PEER_OPEN && peer->connection.blocked) ||
         !net_connection_has_output(&peer->connection)) {
@@ -75,10 +75,10 @@ void net_peer_writable(struct net *net, struct net_peer *peer)
     net_peer_flush(net, peer);
 }
 
-/* Returns true if the connection to `peer` is a duplicate that should be
- * closed. That is the case if we dialed the address without knowing which
- * server runs there, and reached a server to which we are already connected. A
- * connection dialed for a specific server id never counts as a duplicate. */
+/* Returns true if this connection should be closed as a duplicate. We sometimes
+ * dial a bare address, such as one from --peers, without knowing the server's
+ * id. Only such a connection can be a duplicate, by reaching a server that we
+ * are already connected to. */
 static bool is_redundant(const struct net *net, const struct net_peer *peer)
 {
     for (size_t i = 0; i < net->peer_count; i++) {
@@ -111,9 +111,9 @@ static const char *mark_open(struct net *net, struct net_peer *peer)
         net->now_ms + NET_PING_INTERVAL * (uint64_t)net->heartbeat_ms;
     net_log(net, "peer connected addr=%s id=%016" PRIx64, peer->dialled,
             peer->hello.server_id);
-    /* If we dialed without knowing the peer's id, repeat our HELLO, now
-     * addressed to that id. This tells the peer to close any older connections
-     * from us, such as one left over from before we restarted. */
+    /* If we dialed without knowing the peer's id, send a second HELLO that is
+     * addressed to that id. Only such a HELLO makes the peer close its stale
+     * connections from us. */
     return peer->target.server_id == RAFT_NO_SERVER
                ? net_connection_send_hello(net, &peer->connection,
                                            peer->hello.server_id)
@@ -138,10 +138,8 @@ static const char *check_peer_hello(const struct net *net,
     return is_redundant(net, peer) ? net_reason_duplicate : NULL;
 }
 
-/* Handles a HELLO on an outbound connection. The HELLO is reported to the
- * application even if its server id is not the one that we expected at this
- * address. That is how the application detects a member that lost its data and
- * restarted with a new id. */
+/* Handles the HELLO with which a peer identifies itself on a connection that we
+ * opened. Returns NULL, or the reason to close the connection. */
 static const char *handle_hello(struct net *net, struct net_peer *peer,
                                 const struct frame *frame)
 {
@@ -150,9 +148,8 @@ static const char *handle_hello(struct net *net, struct net_peer *peer,
 
     if (net_peer_has_moved(peer) &&
         hello->server_id != peer->target.server_id) {
-        /* We guessed the peer's new address, but reached some other server.
-         * Return now, so that we do not record that server's details as the
-         * peer's. */
+        /* We only guessed that the peer might be at this address, and the guess
+         * was wrong. Record nothing about the server that answered. */
         return net_reason_wrong_server;
     }
     peer->awaiting_hello = false;
@@ -176,6 +173,8 @@ static const char *handle_hello(struct net *net, struct net_peer *peer,
     } else if (reason == net_reason_foreign_cluster && !was_open) {
         reason = net_switch_send_request(net, peer);
     }
+    /* Report the HELLO even if the peer has an unexpected id. That is how we
+     * detect a member that lost its data and restarted with a new id. */
     report_hello(net, &peer->hello);
     return reason;
 }
@@ -193,10 +192,9 @@ const char *net_peer_on_frame(struct net *net, struct net_peer *peer,
         }
         if (frame->type == FRAME_PONG && peer->state == NET_PEER_OPEN &&
             frame->route.from == peer->hello.server_id) {
-            /* The peer has answered our PING, so reset the reconnection
-             * backoff. A completed handshake would not prove that the
-             * connection works, because a peer replies even when it rejects
-             * us. */
+            /* An answer to our PING proves that the peer has accepted us, so
+             * reset the reconnection backoff. A HELLO would prove nothing,
+             * because a peer sends one even when it rejects us. */
             peer->attempts = 0;
             peer->backoff_ms = 0;
             peer->ping_sent = false;

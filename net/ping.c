@@ -26,9 +26,8 @@ static void send_ping(struct net *net, struct net_peer *peer)
     }
     peer->ping_sent = true;
     /* Record where the PING ends in the output stream, so that we can tell when
-     * it has been delivered. This may be a slight overestimate (queued
-     * heartbeats can be dropped), which at worst delays the timeout a
-     * little. */
+     * TCP has delivered it. A slight overestimate is harmless, because it only
+     * delays the timeout a little. */
     peer->ping_end = connection->sent_bytes + net_buffer_count(&connection->tx);
     peer->acked_bytes = acked_bytes(connection);
     peer->acked_ms = net->now_ms;
@@ -38,12 +37,10 @@ static void check_pong_timeout(struct net *net, struct net_peer *peer)
 {
     const uint64_t acked = acked_bytes(&peer->connection);
 
-    /* On a slow link, the PING may still be queued behind other data, so the
-     * peer cannot answer yet. Restart the timeout as long as that data keeps
-     * moving.
-     *
-     * Stop once the PING is delivered, because TCP keeps acknowledging data
-     * even if the peer's process hangs. */
+    /* On a slow link, the PING may be stuck behind other data. So each TCP
+     * acknowledgment restarts the timeout, but only until the PING is
+     * delivered. Later ones prove nothing: the kernel sends them even for a
+     * hung process. */
     if (acked > peer->acked_bytes && peer->acked_bytes < peer->ping_end) {
         peer->acked_ms = net->now_ms;
     }

@@ -48,8 +48,9 @@ struct step {
     uint64_t random;
     /* The encoded write, or empty if this log entry is not a client write. */
     struct bytes command;
-    /* What each of the user's callbacks returned the first time that it ran for
-     * this entry. Every server must get the same output. */
+    /* What the user's apply(), read() and wrong() produced at this log entry,
+     * on a copy of the state machine that never crashes. Every server must
+     * produce the same. */
     struct output output[OUTPUT_COUNT];
     struct bytes snapshot; /* the snapshot taken at this entry, if any */
 };
@@ -59,8 +60,8 @@ struct plugin_state {
     struct copy {
         struct machine_adapter state;
         struct server_machine machine;
-        /* The last index of the snapshot that this state machine has loaded, or
-         * 0 if it has loaded none. */
+        /* If this state machine was restored from a snapshot, the index of the
+         * last log entry that the snapshot covers. Otherwise 0. */
         raft_index loaded;
         /* The buffer in which each write is passed to the user's apply(). */
         uint8_t
@@ -71,8 +72,8 @@ struct plugin_state {
     size_t step_count, step_capacity;
     uint64_t time_us;
     /* A snapshot that has been taken but not yet serialized, or NULL. We
-     * serialize it as late as possible, to test that the user's code really
-     * froze the state. If it did not, later writes show up in the snapshot. */
+     * serialize it as late as possible, to catch a state machine that lets
+     * later writes leak into its snapshots. */
     void *held;
     raft_index held_index;
     /* A copy of the user's state struct, used to check that a read-only
@@ -83,8 +84,9 @@ struct plugin_state {
 };
 
 static const struct trial *current_trial;
-/* The number that rand() returns right after srand(1). If we get another number
- * after srand(1), the user's code has called rand() in between. */
+/* What rand() returns first after srand(1). We call srand(1) before the user's
+ * apply(), and rand() after it. Any other number means that apply() called
+ * rand() too. */
 static int first_rand;
 
 static uint64_t hash_of(uint64_t seed, const void *bytes, size_t count)
@@ -194,9 +196,8 @@ static const void *begin_read_only_call(struct plugin_state *plugin_state,
     struct machine_adapter *state = &copy_at(plugin_state, copy_index)->state;
     const void *user_state = machine_adapter_read(state);
 
-    /* machine_adapter_read() returned the state with a read lock held. The
-     * simulator has only one thread, so the state is safe to use without that
-     * lock. */
+    /* Release the lock that machine_adapter_read() took. We can go on using the
+     * state without it, because the simulator has only one thread. */
     machine_adapter_read_end(state);
     memcpy(plugin_state->before, user_state,
            check_unchanged ? current_trial->machine->state_bytes : 0);
@@ -220,9 +221,9 @@ static void end_read_only_call(struct plugin_state *plugin_state,
 
 /* ---- Writes and reads ---------------------------------------------------- */
 
-/* Checks that one of the user's callbacks gives the same output on every copy
- * of the state machine, at log index `index`. The output of the first copy to
- * run the callback is stored as the expected one. */
+/* Checks the output of the user's apply(), read() or wrong() at log index
+ * `index`. The first copy of the state machine to call it sets the expected
+ * output. Any other copy that disagrees fails the test. */
 static void compare_output(struct plugin_state *plugin_state, size_t copy_index,
                            raft_index index, int callback, struct output output)
 {
@@ -329,9 +330,9 @@ static void apply(struct plugin_state *plugin_state, size_t copy_index,
     struct server_reply reply = {0};
 
     memcpy(command_buffer, command->at, command->count);
-    /* The user's apply() must not call rand(), or servers would diverge. Seed
-     * the generator so that we know its next number. If that number is gone
-     * afterwards, apply() has taken it. */
+    /* The user's apply() must not call rand(), or servers would diverge. To
+     * check this, seed the generator now. After apply(), rand() must still
+     * return the first number of its sequence. */
     srand(1); /* NOLINT */
     plugin_state->running_callback = "apply()";
     (void)machine->apply(machine->self, index, &entry, &out, &applied, &reply);
@@ -352,10 +353,10 @@ static void apply(struct plugin_state *plugin_state, size_t copy_index,
                    output_of(reply.bytes, reply.byte_count));
 }
 
-/* Generates the write for the next log entry from the seed `random`, and
- * appends it to plugin_state->steps. The write gets the timestamp `time_us`.
+/* Adds the next log entry to plugin_state->steps. The user's code generates its
+ * write from the seed `random`, and the write gets the timestamp `time_us`.
  *
- * For an entry that has no write, such as a no-op, pass 0 as `random`. */
+ * For an entry without a write, such as a no-op, pass 0 as the seed. */
 static void add_step_at(struct plugin_state *plugin_state, uint64_t random,
                         uint64_t time_us)
 {
@@ -410,9 +411,9 @@ static void on_applied(struct cluster_server *server, raft_index index,
     const bool is_new = index > plugin_state->step_count;
     const bool is_write = raft_is_command(entry->type);
 
-    /* The simulator's clients send only key-value commands, which the user's
-     * state machine would not understand. So when an entry is first applied,
-     * generate one of the user's own writes to stand in for it. */
+    /* The simulated log holds key-value commands, which the user's state
+     * machine would not understand. So generate a substitute write for each new
+     * entry. All servers then apply that same substitute. */
     while (index > plugin_state->step_count) {
         add_step(plugin_state,
                  is_write ? hash_of(server->cluster->settings.seed << 20,
@@ -493,8 +494,8 @@ static void on_saved(struct cluster_server *server, raft_index index)
     plugin_state->held = copy->machine.hold(copy->machine.self);
     plugin_state->held_index = index;
     /* Check that taking the snapshot left the state unchanged. Skip this if the
-     * user wrote their own snapshot function, hold(). A copy-on-write hold()
-     * has to update reference counts in the state. */
+     * user supplies hold(), a callback that makes a cheap copy of the state.
+     * Sharing data with that copy may change reference counts in the state. */
     end_read_only_call(plugin_state, user_state,
                        current_trial->machine->hold == NULL);
     if (plugin_state->held == NULL) {
@@ -557,8 +558,9 @@ static void on_crashed(struct cluster *cluster)
 static void on_destroy(struct cluster *cluster)
 {
     struct plugin_state *plugin_state = plugin_state_of(cluster);
-    /* After a crash in the user's code, do not call the user's clear() to free
-     * the state. It might follow a half-initialized pointer and crash again. */
+    /* If a user callback is still marked as running, it crashed and may have
+     * left the state corrupt. Freeing that state with the user's clear() could
+     * then crash again. */
     const bool can_clear = !plugin_state->running_callback ||
                            current_trial->machine->clear == NULL;
 
@@ -597,10 +599,9 @@ struct machine_plugin *trial_plugin_init(const struct trial *trial)
 
 enum { MINUTE = 60, HOUR = 60 * MINUTE, DAY = 24 * HOUR };
 
-/* Counts down through round durations: whole days, then hours, minutes and
- * seconds. Returns the one that follows `age`, in seconds.
- *
- * These are the ages at which a state machine is likely to expire old data. */
+/* The test backdates its writes by many different ages, in seconds. Returns the
+ * next smaller age. The ages are round numbers, because programs tend to expire
+ * data after a round number of days, hours, minutes or seconds. */
 static int next_age(int age)
 {
     if (age > 2 * DAY) {
@@ -619,9 +620,9 @@ static uint64_t hash_reads(struct plugin_state *plugin_state, uint64_t hash)
         begin_read_only_call(plugin_state, COPY_FIRST, "read()", false);
     char answer[REPLICA_ANSWER_BYTES + GUARD_BYTES];
 
-    /* The user's read callback is allowed to format local times. Switch to UTC,
-     * so that its output is comparable between test runs in different time
-     * zones. */
+    /* The user's read() callback is allowed to print local times. Switch to UTC
+     * first, so that its output is the same whichever time zone is being
+     * tested. */
     (void)setenv("TZ", "UTC0", 1);
     tzset();
     for (uint64_t i = 0; i < 100 && current_trial->read != NULL; i++) {
@@ -640,10 +641,12 @@ struct trial_hashes trial_plugin_run_standalone(time_t last_write)
         plugin_state_of(&(struct cluster){.checker = checker_create()});
     uint64_t hash = 0;
 
-    /* Catch a state machine that uses the real clock to expire old data. We do
-     * not know how long it keeps data, so send writes of many different ages.
-     * Some of them will then expire between this call and the next, and change
-     * the results. */
+    /* Give the writes old timestamps, to catch code that expires data by the
+     * real clock. Suppose that data lasts an hour, and a write is just under an
+     * hour old. Its data is alive now, but gone when the test is repeated
+     * seconds later.
+     *
+     * We do not know how long the user's data lasts, so try many ages. */
     for (int age = 366 * DAY; age >= 0; age = next_age(age)) {
         const int64_t second = last_write > age ? last_write - age : 0;
 

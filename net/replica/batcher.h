@@ -24,22 +24,20 @@ struct batcher {
     /* When to stop waiting for the next batch to fill up. After this time, the
      * batch starts with whatever requests are queued. */
     uint64_t until_ns;
-    /* How long the latest request took to complete, from when its batch
-     * started. Serves as an estimate of the time that one batch takes. */
+    /* How long one batch takes to complete, according to the latest
+     * measurement. */
     uint64_t round_ns;
 };
 
 /* Records that a batch of `count` requests is now in flight. */
 void batcher_start(struct batcher *batcher, size_t count, uint64_t now_ns);
 
-/* Returns how many requests must be queued before the next batch starts.
- * SIZE_MAX means "wait for the previous batch", and 1 means "start with
- * whatever is queued".
- *
- * `decided` is true if the previous batch has completed. `waiting` is the
- * number of requests queued now, which helps to estimate how many clients are
- * active. */
-size_t batcher_target_size(struct batcher *batcher, bool decided,
+/* Returns how many requests must be queued before the next batch starts, or
+ * SIZE_MAX if the previous batch must complete first. */
+size_t batcher_target_size(struct batcher *batcher,
+                           /* True if the previous batch has completed. */
+                           bool decided,
+                           /* The number of requests that are queued now. */
                            size_t waiting, uint64_t now_ns);
 
 #endif

@@ -17,9 +17,8 @@
 /* How often to measure free space while this server is not writing to disk.
  * During writes, the storage layer measures it anyway. */
 #define IDLE_NS (1000 * NS_PER_MS)
-/* How long the leader rejects writes after its own disk fills. The followers
- * store the same data, so their disks may be full too, and they need time to
- * tell the leader. Writes then resume if a majority has space. */
+/* How long a leader rejects writes after its own disk fills. The followers'
+ * disks often fill at the same moment, and they need time to report that. */
 #define PEER_REPORT_NS (1000 * NS_PER_MS)
 
 /* ---- This server's disk -------------------------------------------------- */
@@ -146,11 +145,13 @@ static bool quorum_lacks_space(const struct server *server, char *names,
     const struct raft_votes old = raft_count_votes(config, false, has_space);
     const struct raft_votes new = raft_count_votes(config, true, has_space);
 
-    /* Reject writes if some member's disk is full and no reachable majority has
-     * space. Also reject them just after our own disk fills. The followers
-     * store the same data, so they may be about to report full disks too. */
+    /* Reject writes if some disk is full, and the reachable members with free
+     * space are too few to form a quorum. */
     return used > 0 && (old.yes < old.majority ||
                         (config->is_joint && new.yes < new.majority) ||
+                        /* Also reject writes just after our own disk fills. The
+                         * followers' disks may have filled too, without our
+                         * knowing yet. */
                         server->ticked_until_ns <
                             server->disk_space.full_since_ns + PEER_REPORT_NS);
 }
@@ -169,9 +170,9 @@ static void check_disks(struct server *server)
         quorum_lacks_space(server, names, sizeof names);
     status->disk_full_reason[0] = '\0';
     if (disk_space->rejects_writes) {
-        /* Suggest deleting data only if deletions still get through. They do if
-         * the state machine can tell them from other writes, using its optional
-         * adds_data callback. */
+        /* Suggest deleting data only if deletions would be accepted. That
+         * requires the adds_data() callback, which tells them apart from other
+         * writes. */
         snprintf(status->disk_full_reason, sizeof status->disk_full_reason,
                  "no room on the disk of %s: %sfree up disk space there", names,
                  server->machine.adds_data != NULL ? "delete data, or " : "");
@@ -217,8 +218,9 @@ bool disk_space_reject_write(struct server *server, struct request *request)
     struct disk_space *disk_space = &server->disk_space;
 
     disk_space->admitted_bytes += params->command_bytes;
-    /* A burst of writes could fill the disk between two timed checks of free
-     * space. So also check after every MIN_GAIN_BYTES (1 MiB) of writes. */
+    /* A burst of writes could fill the disk before the next periodic check, so
+     * also check after every 1 MiB. MIN_GAIN_BYTES is reused here only because
+     * it has that size. */
     if (disk_space->admitted_bytes > MIN_GAIN_BYTES) {
         check_disks(server);
     }
@@ -239,9 +241,8 @@ bool disk_space_wants_snapshot(const struct server *server, uint64_t grown)
     const uint64_t old_bytes = server->snapshots.file_bytes;
 
     if (server->disk_space.is_over_quota) {
-        /* We have hit a disk quota, so ask for a snapshot, which lets us delete
-         * old log files. Skip the size checks below, because we do not know how
-         * much space the quota leaves. */
+        /* A snapshot lets us delete old log files. Under a disk quota we cannot
+         * tell whether the snapshot will fit, so just try. */
         return true;
     }
     if (server->disk_space.state == DISK_SPACE_OK) {

@@ -66,9 +66,9 @@ void server_on_message(struct server *server,
     }
     switch (message->type) {
     case RAFT_APPEND_ENTRIES:
-        /* Advance Raft's clock before this message resets the election timer.
-         * Suppose that this process was just paused for 5 seconds. Counting
-         * those seconds after the reset would start a needless election. */
+        /* Bring Raft's clock up to date first. Otherwise, time that passed
+         * before this message arrived would count as silence from the leader,
+         * and could start a needless election. */
         advance_clock(server);
         receive(server, message);
         if (server->last_reported.ready_index == 0) {
@@ -76,9 +76,9 @@ void server_on_message(struct server *server,
         }
         break;
     case RAFT_APPEND_ENTRIES_RESULT:
-        /* Do not advance Raft's clock before handling a follower's reply. A
-         * leader steps down if a majority stays silent for an election timeout
-         * (CheckQuorum). This reply may be the one that prevents that. */
+        /* Do not advance Raft's clock before handling a follower's reply. After
+         * a pause of this process, we would conclude that our followers are
+         * silent, and step down as leader (CheckQuorum). */
         receive(server, message);
         break;
     case RAFT_REQUEST_VOTE:
@@ -95,9 +95,9 @@ void server_on_message(struct server *server,
         }
         break;
     case RAFT_INSTALL_SNAPSHOT_RESULT:
-        /* A follower has answered a snapshot chunk. Tell Raft before advancing
-         * its clock, or the follower might count as silent. A leader steps down
-         * when a majority is silent for too long (CheckQuorum). */
+        /* Handle a follower's reply without advancing Raft's clock. Otherwise
+         * we might step down as leader for lack of replies, just before reading
+         * this one. */
         receive(server, message);
         snapshots_on_reply(server, message);
         break;
@@ -183,15 +183,16 @@ static bool accepts_requests(struct server *server)
 {
     char reason[1];
 
-    /* A new cluster may be a duplicate, for example if one backup was restored
-     * on two machines. Leave requests queued while this server looks for the
-     * other cluster. */
+    /* A new cluster may be an accidental duplicate, for example if one backup
+     * was restored twice. Keep requests queued while we check, because two
+     * copies that both accept writes would diverge. */
     if (self_bootstrap_in_grace_period(server) ||
         clones_in_grace_period(server)) {
         return false;
     }
-    /* Reject everything if our cluster is an accidental duplicate of another.
-     * If both served clients, their data would diverge. */
+    /* Reject all requests if another cluster should serve our clients instead.
+     * That can happen if an operator restores one backup on two machines. If
+     * both served clients, their data would diverge. */
     if (join_must_yield(server, reason, sizeof reason)) {
         reject_requests(server, request_queue_take_all(server->request_queue));
         return false;
@@ -210,10 +211,10 @@ static void step_node(struct server *server)
                           request_queue_take_others(server->request_queue));
     }
     report_persisted(server);
-    /* Advance the clock after taking reads from the queue, and before serving
-     * them. Suppose that this process was paused just before a read arrived.
-     * With an outdated clock, the leader could trust an expired lease and
-     * return stale data (docs/consistency.md). */
+    /* Bring Raft's clock up to date after dequeuing reads, and before serving
+     * them. If this process was paused, the leader's read lease may have
+     * expired meanwhile. The leader must notice that, or it could return stale
+     * data (docs/consistency.md). */
     advance_clock(server);
     writes_poll(server, accepts);
     reads_start(server, accepts);
@@ -288,10 +289,9 @@ int server_poll(struct server *server)
     forward_poll(server);
     storage_flush(server->storage);
     log_events_changes(server);
-    /* Publish this server's status to its client threads before sending
-     * messages. A message may tell a peer that this server is now the leader,
-     * and the peer then redirects clients here. Those clients must not be told
-     * that this server is still a follower. */
+    /* Publish our status before sending messages. Once peers hear that we are
+     * the leader, they redirect clients to us, so our own status must already
+     * say "leader". */
     status_publish(server);
     net_flush(server->net);
     results_deliver(server);

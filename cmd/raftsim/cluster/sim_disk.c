@@ -93,9 +93,9 @@ static int add_write(struct sim_disk *disk, const struct sim_write *write)
     return 0;
 }
 
-/* Returns true if the test has asked for this write to fail. The disk fails
- * only once, so a buggy server that ignores the error keeps running, and the
- * test can observe the damage. */
+/* Returns true if the test has asked for this write to fail. Later writes
+ * succeed again, because a disk that kept failing could hide a bug in which the
+ * server ignores the first error. */
 static bool consume_failure(struct sim_disk *disk)
 {
     const bool fails = disk->fails;
@@ -407,8 +407,9 @@ const struct raft_entry *sim_disk_entry(const struct sim_disk *disk,
                : NULL;
 }
 
-/* Returns true if the entry is in the disk's log or snapshot. A snapshot does
- * not record each entry's term, so it only has to cover `index`. */
+/* Returns true if the disk holds the entry with this index and term. Any index
+ * that the snapshot covers counts as held, because snapshots do not record each
+ * entry's term. */
 bool sim_disk_has(const struct sim_disk *disk, raft_index index, raft_term term)
 {
     const struct raft_entry *entry = sim_disk_entry(disk, index);

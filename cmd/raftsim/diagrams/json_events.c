@@ -153,9 +153,9 @@ static void put_log_delta(struct json *json, const struct server_state *before,
     }
     size_t end = compacted;
 
-    /* `before` and `now` are two recorded copies of one server's state. If the
-     * log has only grown, they share one array, so the old entries need no
-     * comparison. */
+    /* Find the first entry at which the old and new logs differ. If they share
+     * one array, skip the comparison, because shared entries are never
+     * modified. */
     if (end < shared && before->entries == now->entries) {
         end = shared;
     }

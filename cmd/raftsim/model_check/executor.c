@@ -113,8 +113,8 @@ static void on_read_answered(void *self, const struct raft_read_answer *answer)
 {
     struct executor *executor = self;
 
-    /* The model checker uses read_id to pass a log index to this check: that of
-     * the last write committed before the read began. */
+    /* The model checker uses read_id to carry a log index: the last write that
+     * this read must see. */
     if (answer->confirmed && executor->machine.count < answer->read_id) {
         executor_fail(executor,
                       "Sec8: linearizability (section 8 of the Raft paper) is "
@@ -226,8 +226,8 @@ static void publish(struct executor *executor)
     }
 }
 
-/* Does the work that an event has left for the server: applying committed
- * entries and, in some models, completing disk writes. */
+/* Applies the server's committed entries after an event. Also completes its
+ * disk writes, unless the model checker treats those as separate events. */
 static void finish_pending_work(struct executor *executor)
 {
     const struct decoded_server *server = &executor->server;
@@ -395,9 +395,9 @@ bool executor_step(struct executor *executor,
     return true;
 }
 
-/* Writes the initial configuration to the server's disk, as log entry 1 with
- * term 1. Does nothing if the server is not an initial member, or if the model
- * has no membership changes. */
+/* Writes the initial configuration to an initial member's disk, as log entry 1
+ * with term 1. Models with fixed membership skip this, because their servers
+ * are given the configuration at every start. */
 static void bootstrap(struct executor *executor)
 {
     const struct raft_config config = explore_initial_config(executor->model);

@@ -19,15 +19,14 @@ struct safety_history {
      * leader. */
     uint8_t leaders[EXPLORE_MAX_TERMS + 1];
     /* The term in which each log entry was committed. Leaders of later terms
-     * must have the entry. Once all servers are in later terms, that means
-     * every future leader, so 0 is stored instead. */
+     * must have the entry. The value 0 means that every future leader must have
+     * it. */
     uint8_t commit_terms[EXPLORE_MAX_LOG];
-    /* The log that each term's leader had when elected. Logs are kept in the
-     * table state_tables.logs, so this holds the log's index in that table plus
-     * 1, or 0 for none. */
+    /* For each term, the id of the log that its leader had when elected. The
+     * value n stands for item n - 1 of state_tables.logs, and 0 for none. */
     uint16_t leader_logs[EXPLORE_MAX_TERMS + 1];
-    /* Identifies the entries committed so far. Pass this number to
-     * state_tables_log() to get the entries. */
+    /* The position in state_tables.logs where the cluster's committed entries
+     * are stored. */
     uint16_t committed;
 };
 
@@ -35,17 +34,18 @@ struct safety_histories {
     struct intern bytes;
     uint64_t (*hashes)[EXPLORE_PERMUTATIONS];
     size_t hash_capacity;
-    /* A cache that speeds up forgetting the leaders and commits of old terms.
-     * See cleared() in safety_history.c. */
+    /* A cache of the results of clear() in safety_history.c, which forgets
+     * elections and commits from old terms. It saves redoing that work after
+     * every event. Each element is a result plus 1, or 0 if not yet
+     * computed. */
     uint32_t *cleared;
     size_t cleared_capacity;
 };
 
 /* One step of the model checker, in which one server changed state. */
 struct explore_server_change {
-    /* The state of each server after the model checker's step. Each element is
-     * an index into state_tables.servers, the table of all server states seen
-     * so far. */
+    /* Each server's state after this step of the model checker. A state is
+     * identified by its position in state_tables.servers. */
     const uint32_t *servers;
     /* Which server changed state, as a position in `servers`. */
     size_t server_index;
@@ -70,8 +70,8 @@ size_t safety_history_memory(const struct safety_histories *histories);
 /* Checks the safety properties after one server has changed state, and
  * describes any failure in `violation`.
  *
- * Also updates the history of elections and commits. Takes the old history's id
- * in `number`, and returns the new history's id. */
+ * The checks need a record of past elections and commits, and `number` is its
+ * id. Returns the id of an updated copy of that record. */
 uint32_t safety_history_after(struct safety_histories *histories,
                               struct state_tables *tables, uint32_t number,
                               const struct explore_server_change *change,

@@ -45,10 +45,10 @@ static struct raft_options draw_options(struct sim_random *random)
         options.lease = options.stickiness && coin(random);
         draw_limits(random, &options);
         if (!options.no_op) {
-            /* In this run, new leaders append no no-op entry, so they need a
-             * client write to commit older entries. Remove the limit on
-             * uncommitted bytes, or those older entries could block that write
-             * forever. */
+            /* This run has turned off the no-op entry that new leaders append.
+             * Remove the limit on uncommitted bytes too, or a new leader could
+             * get stuck. It needs a write to commit old entries, but would
+             * reject writes while those entries fill the limit. */
             options.max_uncommitted_bytes = 0;
         }
         return options;
@@ -121,9 +121,9 @@ static void draw_leases(struct chaos *chaos)
 {
     struct cluster_settings *s = &chaos->settings;
 
-    /* The random choices for lease tests have their own generator. Using the
-     * main one would change what every seed does, and docs/mutants.md relies on
-     * specific seeds. */
+    /* Choices about leader leases use their own random generator. Using the
+     * main one would change what every seed does, and docs/mutants.md lists
+     * seeds that reproduce specific bugs. */
     chaos->lease_random.state = ~chaos->plan->seed;
     s->options.max_promise_ticks = 0;
     chaos->profile.leases =

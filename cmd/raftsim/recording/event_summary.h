@@ -12,8 +12,8 @@
 
 struct event_summary_rule {
     enum raft_rule rule;
-    /* Raft's rules have the form "if X, do Y". This field is true if X held, so
-     * that the server did Y. */
+    /* Many Raft rules have the form "if X, then do Y". True if the server found
+     * that X held, or if the rule has no "if". */
     bool taken;
     /* A sentence that explains the server's decision with concrete values, or
      * NULL. For example: "rejected: S4 has no entry 2." */

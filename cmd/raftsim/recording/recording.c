@@ -172,9 +172,8 @@ static bool is_spontaneous(const struct sim_event *step)
         const enum raft_rule rule = step->rules[i].rule;
 
         if (rule == ALL_2) {
-            /* Rule ALL_2 compares an incoming message's term with the server's
-             * own. So the server was reacting to a message, and not acting
-             * spontaneously. */
+            /* The input was a message, not a timeout or a client request. Only
+             * a message makes a server check for a higher term (rule ALL_2). */
             return false;
         }
         if (step->rules[i].taken &&
@@ -464,8 +463,9 @@ void recording_advance(struct recording *recording, uint64_t ticks)
              * any commentary or headings after it. */
             line--;
         }
-        /* The caller may have rewritten this `run` command with a higher tick
-         * count. Make the recording refer to the new version of the command. */
+        /* Point to the current version of the `run` command. Editing the
+         * scenario parses that command again, so our old pointer may refer to
+         * an outdated copy. */
         last->event = line;
         recording->result =
             player_extend_run(recording->player, ticks, &recording->error);

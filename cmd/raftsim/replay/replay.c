@@ -13,9 +13,9 @@
 #include "cmd/raftsim/cluster/sim_memory.h"
 
 #define NEVER UINT64_MAX
-/* A flag in the top bit of an event's timestamp. It marks the arrival of a
- * message whose sending has not been replayed yet. Marked events sort after all
- * others. */
+/* Events are replayed in timestamp order. Setting this top bit makes a
+ * timestamp huge, and so postpones its event. We use it to keep a message from
+ * arriving before it is sent. */
 #define WAITS_FOR_SENDER (1ull << 63)
 
 /* The earliest event in one server's trace that has not been replayed yet. */
@@ -62,17 +62,17 @@ static size_t choose_next_server(const struct replay *replay,
     for (size_t s = 0; s < replay->server_count; s++) {
         uint64_t us = next[s].time_us + next[s].clock_lag_us;
 
-        /* If this event receives a message, the sender must have sent it first.
-         * Until the replay has reached that send, sort the event last by making
-         * its timestamp huge. */
+        /* A message must be sent before it is received. If this server is about
+         * to receive a message that its sender has yet to send, postpone the
+         * event by giving it a huge timestamp. */
         for (size_t from = 0; from < replay->server_count; from++) {
             us |= replay->servers[from].id == next[s].from &&
                           next[from].time_us <= next[s].sent_us
                       ? WAITS_FOR_SENDER
                       : 0;
         }
-        /* An event that waits for its sender can still be picked, if all the
-         * others wait too. The replay therefore never gets stuck. */
+        /* Pick the server whose next event is earliest. Postponed events count
+         * too, so some server is always picked while any event is left. */
         if (next[s].time_us != NEVER && us < *time_us) {
             first = s;
             *time_us = us;
@@ -107,9 +107,9 @@ static void merge_traces(struct replay *replay)
          * than the previous event's. Never let the replay's time go
          * backward. */
         now_us = time_us > now_us ? time_us : now_us;
-        /* If this server's clock is slow, its timestamp is earlier than now_us,
-         * the latest time replayed so far. Save the difference, to correct the
-         * server's later timestamps. */
+        /* If this event is replayed later than its own timestamp says, the
+         * server's clock must be slow. Remember by how much, so that we can
+         * correct the time of its next event. */
         next[s].clock_lag_us = now_us - next[s].time_us;
         (void)traced_server_next(t);
         replay->order = sim_grow(replay->order, ++replay->position, &capacity,
@@ -121,9 +121,9 @@ static void merge_traces(struct replay *replay)
                             before.current_term != after.current_term};
         replay->passed[s]++;
         peek_next_event(&next[s], t);
-        /* A server's last event is always its shutdown, which we assume when
-         * its trace runs out. Leave the trailing shutdowns out of the count, so
-         * that the replay does not end with every server down. */
+        /* Every trace ends with its server stopping. Leave trailing stops out
+         * of the event count, so that the replay does not end with all servers
+         * down. */
         if (next[s].time_us != NEVER) {
             replay->event_count = replay->position;
         }

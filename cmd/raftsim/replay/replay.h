@@ -14,22 +14,23 @@
 
 enum { REPLAY_MAX_SERVERS = 9, REPLAY_MAX_IDS = 32, REPLAY_ERROR_BYTES = 512 };
 
-/* A position in a trace, which is the recorded sequence of one server's inputs.
- * A position that also stores the server's Raft state is called a checkpoint.
- * Checkpoints make it possible to rewind. */
+/* How far one server's recorded trace has been replayed.
+ *
+ * The same struct serves as a checkpoint, a saved point that the replay can
+ * rewind to. A checkpoint also holds a copy of the server's Raft state. */
 struct trace_position {
     size_t event; /* number of events replayed so far */
-    /* The time of the last event by the server's clock, in microseconds since
-     * 1970. */
+    /* What the server's clock showed at the last replayed event, in
+     * microseconds since 1970. */
     uint64_t time_us;
     /* A trace is split into several files. This is the index of the file that
      * holds the next record. */
     size_t part;
     size_t offset; /* The byte offset of the next record in its trace file. */
     size_t block_count;
-    /* The server's Raft state at this position, if it was saved, as a list of
-     * block ids. The blocks' bytes are kept in the table traced_server.images,
-     * which stores identical blocks only once. */
+    /* The server's saved Raft state, if this position is one to rewind to. Each
+     * element is the id of one block of bytes. The bytes are in
+     * traced_server.images, which stores equal blocks only once. */
     uint32_t *blocks;
 };
 

@@ -112,8 +112,8 @@ struct panels {
     struct canvas canvases[PANEL_COUNT];
     size_t granted[PANEL_COUNT];
     size_t left;
-    /* The WHY panel explains a list of Raft rules. This is the height of its
-     * first explanation, in screen rows. */
+    /* The number of screen rows needed to explain the first Raft rule in full.
+     * The panel that explains rules asks for at least this many. */
     size_t first_rule;
 };
 

@@ -45,8 +45,9 @@ static void set_position(struct timeline *timeline, size_t position,
     timeline->violated = timeline->core_aborted = false;
     if (position > 0 && position <= recording->event_count) {
         timeline->part = recording->events[position - 1];
-        /* A `run` command can be extended while it is on display. Leave out the
-         * effects that the user has already seen. */
+        /* When the user lets the simulation run on, the new effects are added
+         * to the scenario's last command. Show only those, and skip the ones
+         * that the user has already seen. */
         if (already_shown > timeline->part.first) {
             timeline->part.count -= already_shown - timeline->part.first;
             timeline->part.first = already_shown;
@@ -62,6 +63,7 @@ static void set_position(struct timeline *timeline, size_t position,
     }
 }
 
+/* Returns false for commands that only display text or set up the cluster. */
 static bool is_event(enum scenario_verb verb)
 {
     return verb != SCENARIO_TITLE && verb != SCENARIO_SAY &&
@@ -69,9 +71,9 @@ static bool is_event(enum scenario_verb verb)
            verb != SCENARIO_OPTIONS && verb != SCENARIO_GIVEN;
 }
 
-/* Numbers the scenario commands that the user can step through, and stores
- * their indexes in timeline->first_lines. Titles, commentary and setup commands
- * get no number. The scan starts at index `line` of scenario->events. */
+/* Lists the commands that the user can step to, in timeline->first_lines.
+ * Commands that only show text or set up the cluster are left out. `line` is
+ * the first index in scenario->events to examine. */
 static void find_positions(struct timeline *timeline, size_t line)
 {
     const struct scenario *scenario = timeline->scenario;

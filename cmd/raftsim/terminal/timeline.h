@@ -22,9 +22,9 @@ struct timeline {
     /* The number of the last event that was played. It is less than event_count
      * if a failure ended the scenario early. */
     size_t last_position;
-    /* Maps an event's number to its index in scenario->events. The two differ
-     * because lines that only display text or set up the cluster get no
-     * number. */
+    /* For each step that the user can move to, the index of its command in
+     * scenario->events. The two numberings differ because captions and setup
+     * commands are not steps. */
     size_t *first_lines;
     /* The number of earlier events that are not loaded into this timeline. It
      * is added to the event number that the user sees. It is 0 except when
@@ -47,8 +47,8 @@ struct timeline {
     struct cluster_state now;
     struct event_summary event_summary;
     /* The effects to display for the current scenario command, such as messages
-     * sent. If timeline_advance() has just run the cluster further, only the
-     * new effects are included. */
+     * sent. After a call of timeline_advance(), this holds only the effects of
+     * that call. */
     struct recording_event part;
     /* The first `kept_blocks` allocations in recording->arena hold the recorded
      * run. The rest hold temporary display data, and are freed whenever the
@@ -72,11 +72,11 @@ void timeline_close(struct timeline *timeline);
  * timeline->last_position. */
 void timeline_seek(struct timeline *timeline, size_t position);
 
-/* Brings the timeline up to date after scenario_extend(). Plays the scenario's
- * new commands, and goes to the last one.
+/* Call this after scenario_extend() has made the scenario longer. Plays the new
+ * part, and goes to the end.
  *
- * Pass the `ticks` value that scenario_extend() reported. The cluster runs for
- * that many ticks before the new commands. */
+ * `ticks` is the value that scenario_extend() reported: how much longer the old
+ * final `run` command now lasts. */
 void timeline_extend(struct timeline *timeline, uint64_t ticks);
 
 /* Runs the cluster for `ticks` more ticks after the end of the scenario.
@@ -86,10 +86,11 @@ void timeline_extend(struct timeline *timeline, uint64_t ticks);
  * ticks, with a message delay of 2). */
 void timeline_advance(struct timeline *timeline, uint64_t ticks);
 
-/* Goes to the next event after which all `conditions` hold. The conditions are
- * separated by spaces, and use the syntax in expect.h. If they are invalid or
- * never hold, stays at the current event, sets *problem to the reason and
- * returns false. */
+/* Moves forward until all `conditions` hold, as in "S1.commit=2 S2.term=3" (see
+ * expect.h).
+ *
+ * If the conditions are invalid or never hold, does not move. It then sets
+ * *problem to the reason, and returns false. */
 bool timeline_run_to(struct timeline *timeline, const char *conditions,
                      const char **problem);
 
@@ -104,10 +105,10 @@ char *timeline_event_text(const struct timeline *timeline, size_t position,
 const char *timeline_title(const struct timeline *timeline);
 const char *timeline_mark(const struct timeline *timeline);
 
-/* Returns the byte offset in the scenario's text at which the current command
- * and its commentary end. If that command failed, returns the offset at which
- * the preceding text ends. Callers cut the text there to continue the scenario
- * differently. */
+/* Returns the length in bytes of the scenario's text up to and including the
+ * current command and its captions. A command that failed is left out.
+ *
+ * When the user types a new command, it replaces the rest of the text. */
 size_t timeline_source_length(const struct timeline *timeline);
 
 /* Returns true if a section heading (a `mark` line) follows event number

@@ -1,8 +1,8 @@
-// lab.js - lets the user inject faults, such as crashes and partitions, into a real cluster whose
-// servers run with `raftd --lab`.
-//
-// The page reads server 3's state with GET /lab?at=3, and injects faults with a PUT to the same
-// URL. The server that hosts this page forwards both requests.
+/* lab.js - lets the user inject faults, such as crashes and partitions, into a real cluster whose
+ * servers run with `raftd --lab`.
+ *
+ * GET /lab?at=ID reads the state of the server with that id, and PUT injects faults into it. The
+ * page sends every request to the server that hosts it, which forwards the request to server ID. */
 
 // SLOW_DISK_MS is the delay that the "Slow disk" button adds. WRITE_MS is the pause between writes
 // while "Write continuously" is on.
@@ -18,8 +18,8 @@ const lab = {
   // The servers' latest states, ready for drawing. A server's `id` is its display number (1, 2, 3,
   // ...), and its `key` is its Raft server id.
   servers: [],
-  // The cluster's recent events. Each value in the map is [time, sentence]. Removing a server from
-  // the cluster does not remove its events.
+  // The cluster's recent events, each as [time, sentence]. The map's key combines both, so an event
+  // that a server reports repeatedly is stored only once.
   events: new Map(),
   // The cluster's history: [time, state of all servers] for each poll in the last two
   // minutes.
@@ -80,8 +80,9 @@ const newestLeader = () => leadersOf(lab.servers)[0];
 
 /* ---- Server failover ----------------------------------------------------- */
 
-// This function returns the URL of this web UI on another server. The URL carries the recent events
-// and the tutorial progress, so that the new page can continue with them.
+// If the server that hosts this page dies, the browser moves to another member. This function
+// returns the page's URL on the member at address `http`. The URL carries the page's state, so that
+// the user can continue where they were.
 function addressAt(http) {
   const all = {...lab, isOpen: undefined, film: undefined, past: undefined, events: [...lab.events].slice(-MAX_EVENTS_SHOWN),
     servers: lab.servers.map((server) => ({...server, events: []}))};
@@ -92,13 +93,14 @@ function addressAt(http) {
 let [, , brought] = location.hash.split('&');
 if (brought) history.replaceState(null, '', location.hash.split('&').slice(0, 2).join('&'));
 
-// Restores the user's tutorial progress and the event list from the URL. They are there if the
-// browser was redirected to this server because another server stopped responding.
+// Restores the page's state after a failover. When the server that hosts the page dies, the page
+// reopens on another member, and passes its state along in the URL.
 function recall(members) {
   try {
     const {events, client, ...all} = JSON.parse(decodeURIComponent(brought));
-    // Another website could link here with made-up state in the URL. So accept the state only if it
-    // has a real member's id, which that website cannot know.
+    // The saved state comes from the URL, and can switch on "Write continuously". A malicious link
+    // could use that to write to the cluster. So accept the state only if it has a real member's
+    // id, which outsiders cannot know.
     if (members.some(({id}) => id === all.servers[0].key)) {
       Object.assign(lab, all, {events: new Map(events), client: client && setTimeout(goOnWriting)});
     }
@@ -113,14 +115,15 @@ const newestFirst = () => [...lab.events.values()].reverse().sort(([a], [b]) => 
 
 /* ---- Past states --------------------------------------------------------- */
 
-// An old and a new leader may coexist so briefly that no poll sees both. Reconstructs the cluster's
-// state during that overlap, from the servers' event times. Returns [[time, servers]], or [] if
-// nothing was missed.
+// A newly elected leader can briefly overlap with the old one, which has yet to step down. If that
+// happened between two polls, this function reconstructs the moment for the page's history.
+//
+// Returns a list that holds that moment as [time, state of all servers], or an empty list.
 function missedState() {
   const timeOf = (server, what) => (server?.events.findLast(([, said]) => said.includes(what))?.[0] || 0) / 1000;
   const won = timeOf(newestLeader(), ' leads term '), goneAt = (server) => timeOf(server, ' steps down');
-  // Two leaders coexisted if the old one stepped down only after the new one was elected. Look for
-  // that old leader. (Only a current leader has `peers`.)
+  // Find a former leader that stepped down only after the newest leader had won. A server that
+  // still leads has the field `peers`, and is skipped.
   const late = lab.servers.find((server) => won && !server.peers && goneAt(server) > won);
   if (!late || lab.film.some(([time, servers]) => time > won && leadersOf(servers).length > 1)) return [];
   const old = lab.film.map(([, servers]) => servers.find(({key, peers}) => key === late.key && peers)).findLast(Boolean);
@@ -160,14 +163,14 @@ const areSame = (a, b) => a && b && a[0] === b[0] && a[2] === b[2];
 function checkFigure3(servers, before) {
   const {leaders, applied, broken} = lab.seen, leader = newestLeader();
   const check = (name, holds, problem) => { if (!holds) broken[name] ??= problem; };
-  // Leader Completeness: the leader must have every committed entry that we know of. We know that
-  // an entry is committed once a server has applied it. Skip entries applied in a term after the
-  // leader's, because a deposed leader may lack those.
+  // Check Leader Completeness: look for an applied entry that the leader lacks. Skip entries that
+  // were first seen applied in a term later than the leader's, because an outdated leader need not
+  // have those.
   const missing = leader && Object.keys(applied).find((index) => index >= startOf(leader) && applied[index][3] <= leader.term &&
     !areSame(applied[index], entryAt(leader, index)));
   check('complete', !missing || missing !== lab.seen.missing, `${leader?.name} leads term ${leader?.term} but lacks committed entry ${missing}`);
-  // The page fetches each server's log at a slightly different time, which can cause a false alarm.
-  // So remember the missing entry, and report it only if it is still missing next time.
+  // A leader can seem to lack a committed entry just because we fetched its log a moment too early.
+  // So remember the entry, and report a violation only if the next poll agrees.
   lab.seen.missing = missing;
   for (const server of servers) {
     const {key, name, role, term} = server, start = startOf(server);
@@ -186,8 +189,9 @@ function checkFigure3(servers, before) {
       check('machine', areSame(applied[index], entryAt(server, index)), `${name} applied a different entry at index ${index} than another server did`);
     }
   }
-  // `applied` remembers each applied entry, to check that all servers apply the same one. Servers
-  // report only their latest entries, so forget the older ones.
+  // We remember applied entries, to check that no server applies a different one at the same index.
+  // Servers report only their newest entries, so forget the indexes that no server reports any
+  // more.
   const oldest = Math.min(...servers.map(startOf));
   Object.keys(applied).filter((index) => index < oldest).forEach((index) => delete applied[index]);
   // Log Matching: if two logs have an entry with the same index and term, all earlier entries must
@@ -240,9 +244,8 @@ function toggleIsolation(server) {
 const isBroken = () => lab.servers.some(({cut, disk_ms, paused}) => cut.length > 0 || disk_ms || paused);
 const isStopped = ({role}) => role === 'down' || role === 'paused';
 
-// Handles the button that splits or heals the network. If any fault is injected,
-// removes all faults. Otherwise cuts off a minority, made of the leader and the next
-// servers clockwise.
+// Handles the button that splits or heals the network. In a healthy cluster, it cuts off a minority
+// that includes the leader. In a cluster that already has injected faults, it removes them all.
 function splitOrHeal() {
   const {servers} = lab, count = servers.length, isWhole = !isBroken(), first = (newestLeader() || servers[0]).id - 1;
   const minority = servers.filter((_, i) => (i - first + count) % count < Math.floor(count / 2));
@@ -268,8 +271,8 @@ async function write({key, name, disk_ms}) {
   else if (status === 307 || type === 'opaqueredirect') lab.said = `${name} is not the leader, so it redirects the client to the leader.`;
   else if (status === 503) lab.said = `${name} rejected x=${value}, so the write did not take effect.`;
   else lab.said = `${name} did not confirm the write: x=${value} may be committed later, or never.`;
-  // Update the tutorial's progress. Its goals include a committed write, a write that succeeds
-  // despite a slow disk, and a write that fails without a majority.
+  // Record the outcome for the tutorial (labGoals). One of its tasks is to commit a write, crash
+  // three servers, and see that the write survives. `crashes` counts those crashes.
   if (ok) lab.done.written = {says: `x=${value}`, crashes: 0};
   lab.done.slow ||= ok && disk_ms > 0;
   lab.done.stuck ||= !ok && lab.servers.filter(isStopped).length > lab.servers.length / 2;
@@ -323,8 +326,8 @@ const labActions = [
 const labGoals = [
   ['Get two leaders at once', 'Choose “Isolate” and click the leader. The other servers elect a new leader, while the isolated one still believes that it leads. If the old leader steps down before the new one is elected, press “Heal everything” and try again.',
     'The old and the new leader are in different terms. That is safe, because the old leader cannot reach a majority, and so cannot commit anything. After one election timeout without replies from a majority, it steps down (CheckQuorum).',
-    // Search the cluster's history for a moment with two leaders. The "Show that moment" button
-    // displays the result.
+    // Tests whether this tutorial goal is reached, by searching the recorded cluster states
+    // (`film`) for one with two leaders. Returns that state, so that the user can view it again.
     () => lab.film.find(([, servers]) => leadersOf(servers).length > 1)],
   ['Lose an uncommitted write', 'Press “Write continuously”, then isolate the leader. Once there is a new leader, press “Heal everything”.',
     'A write that reached only the isolated leader was never committed, and its client never got a confirmation. The new leader can therefore safely overwrite it.',
@@ -358,16 +361,16 @@ function wordOf([term, mark, command]) {
   // A simulated log can hold only writes of the form KEY=VALUE. Append "=" to any other
   // command, such as "delete x", so that its text still appears in the log.
   const pair = command.includes('=') ? command : `${command}=`;
-  // raftd cuts a long value to 200 bytes, and appends a note such as "... (900 bytes)". The
-  // simulator also shows only 200 bytes, so drop 20 more to leave room for that note.
+  // raftd reports a long value cut short, with a note such as "... (900 bytes)" at the end. The
+  // note itself makes the value too long for the simulator, which would cut it again. So drop 20
+  // more characters to make room.
   const says = {n: 'no-op', c: 'members'}[mark] || (command && pair.replace(/(?:\\x..|[^\\]){20}(?=\.\.\. \(\d+ bytes\)$)/, '')
     .replace(/[ ,;]/g, (c) => `\\x${c.charCodeAt(0).toString(16)}`));
   return says ? `${term}:${says}` : term;
 }
 
-// Copies the real cluster on display into the simulator. The copy keeps each server's term and
-// vote, and any broken network links. All servers start as followers. Only the last few log entries
-// are copied, and they are renumbered from 1.
+// Opens a copy of the real cluster in the simulator, as if every server had just restarted. Terms,
+// votes and cut links are kept. Of the logs, only the last few entries are kept, renumbered from 1.
 async function playThis() {
   const servers = shownServers();
   const first = Math.max(...servers.map(startOf), Math.max(...servers.map(lastOf)) - COLUMNS + 3);
@@ -395,9 +398,8 @@ const drawButtons = (list) => list.map(([key, name, act, pressed]) => element('b
   renderLab();
 }}, name));
 
-// Returns the present state of the server that the user clicked, even if an earlier moment is on
-// display. `id` is the server's number in the drawing. If the server has left the cluster, returns
-// the displayed state.
+// Returns the up-to-date state of the server that is drawn at position `id` (from 1). The drawing
+// itself may show an earlier moment. A server that has since left the cluster is returned as drawn.
 function serverNow(id) {
   const shown = shownServers()[id - 1];
   return lab.servers.find(({key}) => key === shown.key) || shown;
@@ -424,8 +426,8 @@ function drawMoment([time, servers]) {
 
 function renderLab() {
   const {servers, tool, past} = lab, own = servers.find(({http}) => http?.endsWith(`:${location.port}`));
-  // The "live-why" panel shows what the server that hosts this page is waiting for. If that server
-  // is partitioned or in an old term, its answer is outdated, so we leave the panel empty.
+  // True if the server that hosts this page is cut off or in an old term. Its view of the cluster
+  // is then misleading, so we leave the panel "What this server is waiting for" empty.
   const isAlone = own?.cut.length > 0 || own?.term < newestLeader()?.term;
   drawMoment(past || [Infinity, servers]);
   drawPast();

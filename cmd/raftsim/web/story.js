@@ -21,19 +21,20 @@ let played = FIRST;
 let whole;
 // The cluster state on display, as printed by web_view.c.
 let view;
-// A scenario command such as `run 10 delay=2` is played one tick at a time. This variable counts
-// the ticks played so far. It is 0 during other commands.
+// How many ticks of the current `run` command have been played. For example, this is 4 when
+// playback is four ticks into `run 10 delay=2`. It is 0 for other commands.
 let ticks = 0;
 // The undo stack. Each element saves a scenario's text and the playback position in it, as the
 // arguments for change().
 const former = [];
 
-// Classifies the scenario's commands, and returns two arrays indexed by command number.
+// Finds the scenario commands that playback treats specially. Returns two arrays, indexed by
+// command number.
 //
-// checks[i] is true if command i only checks the cluster's state, as `expect` does.
+// `checks` marks the commands that only check the cluster's state, such as `expect`.
 //
-// flows[i] is {line, ticks, delay} if command i has the form `run TICKS delay=DELAY`, and null
-// otherwise.
+// `flows` describes the commands during which time flows, such as `run 10 delay=2`. It holds
+// {line, ticks, delay} for those, and null for the others.
 function readEvents(text, {lines}) {
   const source = text.split('\n'), events = lines.map((line) => (source[line - 1] || '').trim());
   return {checks: events.map((event) => /^(with(out)?: *)?(expect|violates)/i.test(event)), flows: events.map((event, i) => {
@@ -119,8 +120,8 @@ function happen(line) {
 // scenario's last line.
 function undo() {
   const [text, event, count] = former.pop() || [story.trimEnd().replace(/[^\n]*$/, '')];
-  // An undo must not itself go on the undo stack. change() pushes onto that stack whenever `text`
-  // differs from `story`, so make them equal first.
+  // change() adds to the undo stack whenever the scenario's text changes, but an undo must not do
+  // that. So store the restored text first, and change() will see no difference.
   story = text;
   change(text, event, count);
 }
@@ -131,8 +132,9 @@ function undo() {
 // that a reply arrives well before the next heartbeat.
 const usualDelay = () => Math.max(1, Math.round(view.heartbeat / 6));
 
-// Advances playback by one event, or by one tick within a command like `run 10 delay=2`. At the end
-// of the scenario, keeps the cluster running by adding more ticks to the scenario.
+// Advances playback by one step. A step is normally one scenario command, but `run 10 delay=2`
+// takes ten steps of one tick each. At the scenario's end, adds a tick so that the cluster keeps
+// running.
 function goOn() {
   const flow = flowHere();
   if (flow && (ticks < flow.ticks || (view.position === whole.end && ticks < MOST_TICKS))) {
@@ -154,15 +156,13 @@ function goOn() {
   }
 }
 
-// Returns true if playback should pass this event without stopping. Playback passes checks such as
-// `expect`, and in a guided lesson (lesson.js) it passes all events. However, it always stops at an
-// event that has a caption.
+// Returns true if playback should skip this event. An event with a caption is never skipped.
+// Without one, checks such as `expect` are skipped, and in a guided lesson so is everything else.
 const isSilent = (event) => (whole.checks[event] || Boolean(lessonHere())) && !whole.told.some(([at, verb]) => at === event && verb === 'say');
 const isStop = () => view.position === 0 || view.position === whole.end || !isSilent(view.position);
 
-// Moves forwards or backwards by one event, for the step buttons. An event that runs
-// the cluster for many ticks is divided into smaller steps, of half a heartbeat
-// interval each.
+// Handles the forward and back buttons. Within a timed command such as `run 50 delay=2`, moves by
+// half a heartbeat interval. Anywhere else, moves by one command.
 function step(direction) {
   const flow = flowHere(), stride = Math.ceil(view.heartbeat / 2), next = ticks + direction * stride;
   if (flow && next > 0 && (direction < 0 || ticks < flow.ticks)) look(view.position, next);
@@ -175,7 +175,7 @@ const scenarios = new Map(); // the text of each built-in scenario, by name
 const titleOf = (name) => /^title +(.*)/m.exec(scenarios.get(name))?.[1];
 const nameHere = () => [...scenarios.keys()].find((name) => scenarios.get(name) === played);
 
-// Says which view the page shows. The value is appended to the URL, as in #fig8@20&figure.
+// Says which view the page shows. In the page's URL, this value follows the "&".
 // - '' is the simulator.
 // - 'embed' is the simulator, embedded in another page.
 // - 'live' is the real cluster.
@@ -191,15 +191,16 @@ function linkHere() {
 
 const decodeLink = (text) => { try { return decodeURIComponent(text); } catch { return undefined; } };
 
-// Parses the URL fragment, and returns the scenario's `text` and the position to show. For example,
-// #fig8@20.3 means 3 ticks (`count`) after the start of event 20 (`event`). Returns undefined if
-// the URL has no scenario.
+// Returns the scenario that the URL refers to and the position to show, as {text, event, count}.
+// Returns undefined if the URL has no scenario.
 function readLink() {
+  // The URL fragment has the form #SCENARIO@EVENT.TICKS, where TICKS counts from the start of that
+  // event. SCENARIO is either the name of a built-in scenario or a whole scenario's text.
   const [, text, event, count] = /^#?(.*?)(?:@(\d+)(?:\.(\d+))?)?$/.exec(location.hash.split('&')[0]);
   if (!text) return undefined;
   const known = scenarios.get(text), named = known || decodeLink(text);
   if (named === undefined || (!named.endsWith('\n') && simulator.play(named))) {
-    // The link was cut off in the middle of the scenario's text. Drop the partial last line, load
+    // The URL is truncated in the middle of the scenario's text. Drop the partial last line, load
     // what remains, and tell the user.
     const left = decodeLink(/^.*%0A|/i.exec(text)[0]);
     return {text: left || FIRST, problem: `This link is incomplete: ${left ? 'the end of its scenario' : 'its scenario'} is missing. Check that you copied the whole link.`};
@@ -212,11 +213,11 @@ function readLink() {
 
 /* ---- Page reloads -------------------------------------------------------- */
 
-// The URL fragment that we last put in the address bar. save() stores it in sessionStorage, along
-// with the playback position. A reload restores that position only if the URL still matches.
+// The URL fragment that we last put in the address bar. After a reload, we restore the saved
+// playback position only if the browser is still at this fragment.
 let address = location.hash;
-// The previous value of `address`. A reload can race with our update of the address bar, and load
-// the previous URL. We therefore restore the playback position for either URL.
+// Our previous URL fragment. Just after we change the address bar, a reload may still use the old
+// URL. So we accept this fragment too when restoring the playback position.
 let previousAddress = address;
 
 function showLink() {

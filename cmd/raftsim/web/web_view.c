@@ -61,9 +61,9 @@ static const struct scenario_event *command_at(const struct timeline *timeline,
     return &timeline->scenario->events[timeline->first_lines[position]];
 }
 
-/* Searches backward from the event on display for a client request (`put` or
- * `get`). Returns its event number, or 0 if there is none. Skips a `put` that
- * had no effect because its server was down. */
+/* Returns the event number of the latest client request (`put` or `get`) so
+ * far, or 0 if there is none. Ignores a `put` that had no effect because its
+ * server was down. */
 static size_t latest_request(const struct timeline *timeline)
 {
     for (size_t position = timeline->now.event_count; position > 0;
@@ -96,9 +96,9 @@ static void put_write(FILE *out, const struct timeline *timeline,
     fputc('}', out);
 }
 
-/* Returns the result so far of the client read that was sent in event number
- * `position`. The outcome is 0 while the read is pending, and PLAYER_UNKNOWN if
- * the server crashed before it responded. */
+/* Returns the result of the client read that was sent in event number
+ * `position`. If the read is still pending, the result is all zeros. If the
+ * server crashed first, the result's `outcome` field is PLAYER_UNKNOWN. */
 static struct player_client_result read_result(const struct timeline *timeline,
                                                size_t position,
                                                size_t server_index)
@@ -214,14 +214,14 @@ static void put_ways(FILE *out, const struct timeline *timeline)
             event->state == NULL) {
             continue;
         }
-        /* Each item in the output is a JSON array that starts with a message
-         * number. Sending message 7 is printed as just [7]. Deliveries and role
-         * changes get more elements below. */
+        /* Each item is a JSON array that starts with a message number, or with
+         * 0 for a role change. A sent message needs nothing more: [7] means
+         * that message 7 was sent. */
         fprintf(out, "%s[%llu", separator, (ull)event->number);
         separator = ",";
         if (event->state != NULL) {
-            /* Print a role change as a JSON array, such as [0,2,"leader",5]
-             * when S2 leads term 5. The 0 means that no message is involved. */
+            /* For a role change, add the server's number, its new role and its
+             * term to the JSON array. */
             fprintf(out, ",%zu,\"%s\",%llu", event->server_index + 1,
                     server_state_role_text(event->state),
                     (ull)event->state->current_term);
@@ -268,10 +268,9 @@ static void put_lines(FILE *out, const struct timeline *timeline)
     fputc(']', out);
 }
 
-/* Prints a JSON list with one item for each time that a server gained or lost
- * leadership. For example, the item [4,10,2,3] means: during scenario command
- * 4, after 10 ticks, S2 became the leader of term 3. A term of 0 means that the
- * server lost leadership. */
+/* Prints a JSON list of the leadership changes. The item [4,10,2,3] means that
+ * 10 ticks into scenario command 4, S2 became the leader of term 3. A term of 0
+ * means that the server lost leadership. */
 static void put_leads(FILE *out, const struct recording *recording)
 {
     fputs(",\"led\":[", out);

@@ -58,9 +58,9 @@ int bootstrap_alone(struct server *server)
 {
     struct raft_config config = {0};
 
-    /* Leave out this server's name. Future members will receive this log entry,
-     * and older releases cannot decode names. The name is filled in when an
-     * operator changes the membership, if all members support names. */
+    /* Omit this server's name, so that servers with older software can still
+     * decode the configuration and join. A later membership change adds the
+     * names (member_names.c). */
     add_member(&config, storage_identity(server->storage)->server_id,
                server->raft_advertise);
     return create_cluster(server, &config, true);
@@ -131,6 +131,9 @@ void bootstrap_wait_reason(const struct server *server, char *reason,
                            size_t bytes)
 {
     const struct server_options *options = server->options;
+    /* The address that sorts first so far. We compare the addresses that
+     * servers announce, because --peers may be spelled differently on each
+     * server. */
     const char *first = server->raft_advertise;
     const char *missing = NULL, *bootstrapper = NULL, *older = NULL;
 
@@ -150,14 +153,14 @@ void bootstrap_wait_reason(const struct server *server, char *reason,
             return;
         } else if (net_protocol_version_of(server->net, hello->server_id) <
                    NET_BOOTSTRAP_VERSION) {
-            /* This peer runs an older version, which uses a different rule to
-             * choose the server that creates the cluster. Leave the creation to
-             * that peer, because otherwise both servers might create one. */
+            /* This peer runs an older release, which creates the cluster
+             * whenever it is first in its own --peers list. We cannot see that
+             * list, so we wait rather than risk creating a second cluster. */
             older = peer;
         } else if (strcmp(hello->raft_address, first) <= 0) {
-            /* Compare the addresses that the servers announce, because --peers
-             * may be ordered or spelled differently on each server. On a tie,
-             * both servers wait, so neither creates a cluster. */
+            /* The server whose address sorts first creates the cluster. If two
+             * misconfigured servers announce the same address, both wait, which
+             * is safer than creating two clusters. */
             first = hello->raft_address;
             bootstrapper = peer;
         }
@@ -232,9 +235,9 @@ void bootstrap_check_peers(struct server *server, char *reason, size_t bytes)
                      server->options->machine_name);
             return;
         }
-        /* Next, check that this peer was given the same --peers list as we
-         * were. Skip a peer that is disconnected, already has a cluster, or
-         * sent nothing about its list (older versions do not). */
+        /* Compare --peers lists only with connected peers that have no cluster
+         * yet. Skip peers that have not described their list, such as older
+         * releases. */
         if (hello == NULL || hello->cluster_id != 0 ||
             hello->details.initial_count == 0) {
             continue;

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: MIT
  *
- * clones.h - handles one backup being restored on several machines.
+ * clones.h - deals with duplicate clusters, called clones.
  *
- * Each machine then forms its own cluster, called a clone. If several clones
- * accepted writes, their logs would diverge. The clones therefore find each
- * other, and pick one to serve clients.
+ * An operator who restores one backup on several machines gets a separate
+ * cluster on each. These clones would diverge if they all accepted writes. So
+ * one keeps serving, and the others join it or reject all requests. See "If you
+ * recovered on more than one machine" in docs/recovery.md.
  *
  * Functions with a `server` parameter run on the event loop thread. */
 #ifndef NET_REPLICA_MEMBERSHIP_CLONES_H
@@ -20,12 +21,9 @@
 struct net_hello;
 struct server;
 
-/* Restoring one backup on two machines creates two clusters, called clones.
- * Only the clone with the higher rank may serve clients. Ranks are listed from
- * lowest to highest; on a tie, the smaller cluster id wins.
- *
- * A loser that has accepted no writes joins the winner. Any other loser rejects
- * all requests, because diverged logs cannot be merged. */
+/* How strong a restored cluster's claim is to keep serving, if the same backup
+ * was also restored elsewhere. The highest rank wins; on a tie, the smaller
+ * cluster id does. */
 enum clone_rank {
     /* No client has written to this cluster since it was restored from a
      * backup. Discarding the cluster would lose nothing. */
@@ -33,20 +31,20 @@ enum clone_rank {
     /* Clients have written to this cluster since it was restored from a backup.
      * Discarding the cluster would lose those writes. */
     CLONE_WRITTEN,
-    /* This cluster has several members, or has no other servers to ask. It
-     * never checks whether its backup was also restored elsewhere, so it always
-     * keeps serving clients. */
+    /* This restored cluster does not check whether its backup was also restored
+     * elsewhere, for example because it has several members by now. It will
+     * keep serving in any case, so it ranks highest. */
     CLONE_ESTABLISHED
 };
 
 /* Describes one cluster that was restored from a backup. */
 struct cluster_clone {
-    /* 0 if no cluster was found. */
+    /* The id of the restored cluster; 0 if this struct describes no cluster. */
     uint64_t cluster_id;
     enum clone_rank rank;
     char http[ADDRESS_BYTES];
-    /* The address at which one member of this cluster accepts Raft
-     * connections. */
+    /* The Raft address at which to contact the cluster that this struct
+     * describes. Any member would do, so we use the first one listed. */
     char raft[RAFT_MAX_ADDRESS_BYTES];
 };
 
@@ -57,12 +55,11 @@ struct clones {
     /* How many times we have asked all known servers whether they restored the
      * same backup as we did. */
     unsigned probe_count;
-    /* Another cluster that was restored from the same backup as ours. If we
-     * found several, this is the one that ranks first (enum clone_rank). */
+    /* The highest-ranked other cluster that was restored from the same backup
+     * as ours. Its cluster_id is 0 if we have found none. */
     struct cluster_clone first;
-    /* When we find another cluster restored from our backup, we connect to it
-     * so that it notices us too. This is that cluster's id, kept so that we
-     * connect only once. */
+    /* The id of the duplicate cluster that we last contacted, to tell it that
+     * our cluster exists. This keeps us from contacting it repeatedly. */
     uint64_t notified_cluster;
     /* True if this server must reject client requests. One backup was restored
      * as two clusters, and the other cluster was chosen to serve. */
@@ -74,49 +71,48 @@ struct clones {
  * --force-new-cluster. */
 bool clones_is_restored(const struct server *server);
 
-/* Decides whether this server must stop serving because its backup was also
- * restored elsewhere. The caller searches for such clusters, and reports here
- * in each event loop iteration. Returns true if the caller should keep
- * searching.
+/* Decides whether this server must stop serving because another cluster was
+ * restored from the same backup. The caller searches for such clusters, and
+ * passes in its findings in each event loop iteration.
  *
- * - `may_probe`: false if the caller's search thread has ended or failed to
- *   start.
- * - `first`: the highest-ranked cluster found (enum clone_rank).
- * - `probe_count`: how many times the caller has asked all known servers. */
-bool clones_poll(struct server *server, bool may_probe,
-                 const struct cluster_clone *first, unsigned probe_count);
+ * Stores the decision in server->clones.must_yield. Returns true if the search
+ * should continue. */
+bool clones_poll(struct server *server,
+                 /* False if the program has stopped searching for duplicates of
+                  * our cluster. */
+                 bool may_probe,
+                 /* The highest-ranked other cluster restored from our backup;
+                  * its cluster_id is 0 if none was found. */
+                 const struct cluster_clone *first,
+                 /* How many searches for duplicates of our cluster have
+                  * finished. Clients wait for the first ones. */
+                 unsigned probe_count);
 
-/* Returns "written" if our cluster has accepted a write since it was restored
- * from a backup, or else "unwritten". If the backup was restored twice, a
- * "written" cluster is preferred, so that its writes survive.
- *
- * Returns NULL unless we are checking for such a second restore. */
+/* Returns "written" if our restored cluster has accepted a write, or else
+ * "unwritten". Duplicates of a cluster compare this to decide which one keeps
+ * serving. Returns NULL unless we are searching for duplicates. */
 const char *clones_rank_text(const struct server *server);
 
-/* Returns true if this server is halfway through moving to another cluster, for
- * example after a restart. It has erased its old log, but has not received the
- * new cluster's configuration. */
+/* Returns true if this server has erased its log in order to join another
+ * cluster, but has received no configuration yet. A crash while joining can
+ * leave it in this state (switch_cluster.c). */
 bool clones_switch_interrupted(const struct server *server);
 
-/* Sets clones->must_yield if our cluster (`self`) must stop serving clients.
- * `first` is the highest-ranked other cluster restored from the same backup. If
- * both kept serving, their data would diverge. */
+/* Sets clones->must_yield if our cluster (`self`) must stop serving because a
+ * duplicate ranks higher. Two duplicates that both served would diverge.
+ * `first` is the highest-ranked duplicate found. */
 void clones_decide(struct clones *clones, const struct cluster_clone *self,
                    const struct cluster_clone *first);
 
-/* Returns true if we should contact a newly connected peer over HTTP. There are
- * two reasons to do so:
- * - Its cluster id suggests that it restored the same backup as we did
- *   (clone_id.h). Only one of us may then serve clients.
- * - We were interrupted while joining its cluster, and may have to ask
- *   again. */
+/* Returns true if the program should contact a newly connected peer over HTTP.
+ * That is needed if the peer's cluster looks like a duplicate of ours. It is
+ * also needed to resume an interrupted attempt to join the peer's cluster. */
 bool clones_should_probe(const struct server *server,
                          const struct net_hello *hello);
 
-/* Returns true while a freshly restored server must delay client requests. The
- * same data may have been restored on another machine too. If both served
- * clients, their data would diverge, so this server first looks for the
- * other. */
+/* Returns true while a restored server is checking whether its backup was also
+ * restored on another machine. Clients must wait meanwhile, because two copies
+ * that both accept writes would diverge. */
 bool clones_in_grace_period(const struct server *server);
 
 /* Returns true if this server must reject client requests, and then writes

@@ -159,9 +159,9 @@ static void finish_change(struct server *server,
 {
     const enum request_outcome outcome = bytes[REPLY_OUTCOME_AT];
     const struct request_params *params = request_params_of(change->request);
-    /* After the leader reports success, we normally wait until we have applied
-     * the new configuration. Skip that wait if the change removes this server,
-     * because the leader might stop sending us entries first. */
+    /* True if the membership change that we forwarded removes this server. We
+     * then cannot wait for the new configuration before answering our client,
+     * because it may never reach us. */
     const bool removes_self = params->change == REQUEST_MEMBERS_REMOVE &&
                               params->members[0].id == server->status.raft.id;
 
@@ -173,8 +173,8 @@ static void finish_change(struct server *server,
                           (int)(byte_count - REPLY_REASON_AT),
                           (const char *)bytes + REPLY_REASON_AT);
     }
-    /* Any other outcome means that the server we asked is no longer the leader.
-     * We keep the membership change, and will send it to the next leader. */
+    /* If neither branch above ran, the server that we asked is no longer the
+     * leader. Keep the membership change, to send it to the next leader. */
 }
 
 static void handle_reply(struct server *server, const uint8_t *bytes,
@@ -215,9 +215,8 @@ static void send_reply(void *self, const struct request_result *result)
     free(requester);
 }
 
-/* Puts a membership change that a follower forwarded into this server's request
- * queue. If memory runs out, the change is dropped and times out on the
- * follower. */
+/* Queues a membership change that was received from a follower. If memory runs
+ * out, the change is dropped and times out on the follower. */
 static void submit(struct server *server, raft_server_id from, uint64_t id,
                    const struct request_params *params)
 {

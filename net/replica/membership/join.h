@@ -26,12 +26,12 @@ struct self_bootstrap {
     /* The last peer that connected to our address expecting a different server
      * id. Kept so that error messages can name that peer. */
     struct net_hello expected_by;
-    /* The last time that a peer connected to us while expecting a different
-     * server id; 0 if that has never happened. */
+    /* When another cluster last looked for one of its members at our address; 0
+     * if never. We may have been that member before losing our disk. */
     uint64_t expected_ns;
-    /* After creating a cluster, this server makes clients wait until this time.
-     * That gives it time to learn whether it should have rejoined an existing
-     * cluster instead. */
+    /* After we create a cluster, client requests wait until this time. If we
+     * belonged to another cluster before losing our disk, its members should
+     * contact us by then. */
     uint64_t grace_until_ns;
     bool warned;
 };
@@ -50,14 +50,14 @@ struct join {
      * addresses. */
     struct net_target inbound_members[RAFT_MAX_SLOTS];
     size_t inbound_member_count;
-    /* True if inbound_members has changed since the last join_dial(). */
+    /* True if we have learned the address of another member, and have yet to
+     * connect to it. */
     bool needs_redial;
     /* Identifies the peer that is asking this server to leave its single-server
      * cluster and join the peer's cluster. All zero if no peer is asking. */
     struct net_hello switch_requested_by;
-    /* The id of the cluster that this server last refused to join. If that
-     * cluster repeats its request within a minute of the previous one, the
-     * refusal is not logged. */
+    /* The id of the cluster that this server last refused to join. Used to
+     * avoid logging the same refusal repeatedly. */
     uint64_t declined_cluster;
     /* The time at which this server last refused to join the cluster
      * `declined_cluster`. Used to rate-limit the log messages about
@@ -67,9 +67,9 @@ struct join {
      * yet; "" if none was logged. */
     char waiting_for[256];
     struct self_bootstrap self_bootstrap;
-    /* True while this server is asking an existing cluster to add it as a
-     * member. The application that embeds the server sends that request, and
-     * sets this flag. */
+    /* True while the application (such as raftd) is asking an existing cluster
+     * to add this server. The application sets this flag, which affects only
+     * status messages. */
     bool is_requesting;
     /* Why this server's last request to join a cluster failed, for example
      * because the cluster was unreachable. It is "" if no request has failed,
@@ -77,15 +77,16 @@ struct join {
     char rejection_reason[JOIN_REASON_BYTES];
 };
 
-/* Connects to the servers listed in --peers, and to any members that have
- * contacted us. Used while this server has no cluster configuration yet. */
+/* Connects to the servers in --peers, and to those in join.inbound_members. A
+ * server uses this to reach its peers until it has a configuration that lists
+ * them. */
 void join_dial(struct server *server);
 
-/* Handles the handshake of a newly connected peer:
- * - If the peer is in our configuration but has not joined a cluster yet,
- *   invites it into our cluster.
- * - If we have no configuration yet, saves the peer's address so that we can
- *   connect back. */
+/* Handles the handshake of a newly connected peer. If we list the peer as a
+ * member but it does not know that yet, invites it to join.
+ *
+ * If we have no configuration yet, saves the peer's address, so that we can
+ * open our own connection for sending to it. */
 void join_on_hello(struct server *server, const struct net_hello *hello);
 /* Records that the peer `by` has invited this server into its cluster. The next
  * join_poll() joins that cluster. The invitation is ignored if this server
@@ -120,11 +121,10 @@ void bootstrap_wait_reason(const struct server *server, char *reason,
                            size_t bytes);
 
 /* Checks that all initial servers run the same application with the same
- * --peers list. Servers with different lists could create two clusters.
+ * --peers list. Different lists could produce two clusters.
  *
- * Call bootstrap_wait_reason() first, with the same `reason` buffer. If the
- * buffer is still "" after both calls, this server may create the cluster.
- * Otherwise it says why the server must wait. */
+ * Call this after bootstrap_wait_reason(), with the same `reason` buffer.
+ * Create the cluster only if `reason` is empty after both calls. */
 void bootstrap_check_peers(struct server *server, char *reason, size_t bytes);
 
 /* Returns true if the sender of `hello` is one of the servers listed in
@@ -145,30 +145,29 @@ int bootstrap_alone(struct server *server);
  * has accepted no write. */
 bool self_bootstrap_is_empty(const struct server *server);
 
-/* Records that the peer `by` connected to our address expecting a different
- * server id. The likely cause is that we lost our data directory, and with it
- * our old id. */
+/* Records that another cluster looked for one of its members at our address. We
+ * may have been that member before losing our disk. The `by` argument
+ * identifies the server that connected. */
 void self_bootstrap_on_expected(struct server *server,
                                 const struct net_hello *by);
 
-/* Returns true for about a second after this server creates a new cluster.
- * Clients must wait during that time. The server may yet learn that it belongs
- * to an older cluster, which it forgot when it lost its disk. */
+/* Returns true for about a second after this server creates a cluster; client
+ * requests must wait meanwhile. If the server belonged to another cluster
+ * before losing its disk, that cluster will contact it within this time. */
 bool self_bootstrap_in_grace_period(struct server *server);
 
-/* Returns true if this server seems to have lost its disk, and created a new
- * cluster instead of rejoining its old one. It must then reject requests, or
- * clients would see an empty store. Writes advice for the operator into the
- * `reason` buffer. */
+/* Returns true if this server seems to have created its cluster by mistake,
+ * after losing its disk. The evidence is that its cluster is empty, and another
+ * cluster expects a member at its address.
+ *
+ * The server must then reject requests. Advice for the operator is written to
+ * `reason`. */
 bool self_bootstrap_must_yield(const struct server *server, char *reason,
                                size_t bytes);
 
-/* Returns true if this server must reject requests, because another cluster
- * should be serving its clients. Writes an explanation into the `reason`
- * buffer.
- *
- * This can happen after a server loses its disk (self_bootstrap.c), or after
- * one backup is restored on two machines (clones.h). */
+/* Returns true if this server must reject requests, because its cluster is an
+ * accidental duplicate of another. Writes an explanation to `reason`. See
+ * self_bootstrap.c and clones.h for how duplicates arise. */
 bool join_must_yield(const struct server *server, char *reason, size_t bytes);
 
 /* ---- not_ready.c --------------------------------------------------------- */

@@ -169,6 +169,9 @@ void not_ready_leaderless_reason(const struct server *server, char *reason,
                           reason, bytes);
     } else if (voters.yes >= voters.majority &&
                (status.writes_vote || status.role == RAFT_CANDIDATE)) {
+        /* A majority is connected and an election is in progress. Report a slow
+         * disk as the likely cause of the delay, because each server must store
+         * its vote before replying. */
         write_slow_vote_reason(&voters, status.writes_vote, reason, bytes);
     } else if (voters.yes >= voters.majority) {
         snprintf(prefix, sizeof prefix,

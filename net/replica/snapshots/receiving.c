@@ -21,12 +21,11 @@ static bool can_queue_chunk(const struct server *server)
 }
 
 /* Stops the leader from sending the rest of a snapshot that we have failed to
- * store. Returns *rest: a copy of `message` that claims to hold all the
- * remaining bytes.
+ * store. We ask for the snapshot again later.
  *
- * Raft then replies "all bytes received", but not "installed", so the leader
- * just waits. The copy is never stored. After a delay, snapshots_retry_poll()
- * restarts the transfer. */
+ * Returns `rest`, filled with a copy of `message` that claims to hold all
+ * remaining bytes of the file. Raft acknowledges those bytes, so the leader has
+ * nothing left to send. Nothing is stored or installed. */
 static const struct raft_message *
 claim_remaining_bytes(const struct raft_message *message,
                       struct raft_message *rest)
@@ -55,6 +54,9 @@ snapshots_filter_chunk(const struct server *server,
     if (!can_queue_chunk(server)) {
         return NULL;
     }
+    /* If we have failed to store this snapshot, its remaining chunks are
+     * useless. Pretend that they have all arrived, so that the leader stops
+     * sending them. */
     return chunk->offset < chunk->file_bytes &&
                    snapshot_retry_waits_for(&server->snapshots.retry, &id)
                ? claim_remaining_bytes(message, rest)
@@ -68,16 +70,16 @@ void snapshots_store(void *self, const struct raft_install_snapshot *chunk)
     const struct snapshot_id id = snapshot_id_of_chunk(chunk);
 
     if (snapshot_retry_waits_for(&s->retry, &id)) {
-        /* Storing this snapshot has already failed, so discard the chunk. Do
-         * not read its data. To cut the failed transfer short,
-         * claim_remaining_bytes() may have set byte_count far beyond the end of
-         * the buffer. */
+        /* We have already failed to store this snapshot, so discard the chunk.
+         * Do not read its data: we may have inflated byte_count to end the
+         * transfer early (see claim_remaining_bytes()). */
         return;
     }
     if (chunk->offset == 0) {
         s->receiving = id;
-        /* The leader is sending a snapshot from the beginning. Cancel any
-         * pending retry of an earlier, failed transfer. */
+        /* If we failed to store an earlier snapshot, we may be waiting to ask
+         * the leader for it again. Cancel that wait, because a new transfer has
+         * begun. */
         s->retry.waits = false;
     }
     s->receiving_from = chunk->leader_id;
@@ -127,9 +129,9 @@ void snapshots_retry_poll(struct server *server)
     struct snapshot_retry *retry = &server->snapshots.retry;
 
     if (retry->waits && leader_has_changed(server)) {
-        /* The leader has changed since we failed to store its snapshot. Ask the
-         * new leader for a snapshot without further delay, because the old
-         * leader's file may have been at fault. */
+        /* The snapshot that we failed to store came from the previous leader,
+         * whose file may have been corrupt. So ask the new leader for a
+         * snapshot at once. */
         retry->until_ns = 0;
     }
     if (snapshot_retry_is_due(retry, net_clock_ns())) {
@@ -144,9 +146,9 @@ void snapshots_on_stored(struct server *server,
 {
     struct snapshots *s = &server->snapshots;
 
-    /* The leader's snapshot is now on disk, so forget earlier failures. But
-     * keep a retry that is still scheduled. It belongs to a newer snapshot,
-     * which began to arrive while this one was being written. */
+    /* Storing a snapshot succeeded, so reset the retry backoff. But keep any
+     * retry that is scheduled: it belongs to a newer transfer, which has
+     * failed. */
     if (!s->retry.waits) {
         s->retry = (struct snapshot_retry){0};
     }

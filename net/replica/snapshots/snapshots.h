@@ -35,9 +35,8 @@ struct snapshots_peer {
     struct snapshot_id of;
     /* True once the follower has acknowledged every byte of the snapshot. */
     bool has_all;
-    /* If the follower needs the same snapshot again, the leader logs a warning
-     * and checks its snapshot file for corruption. This timer limits how often
-     * the leader does so. */
+    /* Limits how often we verify our snapshot file and log a warning, when this
+     * follower keeps asking for the same snapshot again. */
     struct snapshot_retry again;
 };
 
@@ -123,13 +122,13 @@ uint64_t snapshots_wal_bytes_written(const struct server *server);
 
 /* ---- receiving.c -------------------------------------------------------- */
 
-/* Checks an incoming InstallSnapshot message, and returns what to pass to Raft:
- * - Normally, `message` itself.
- * - NULL if too many chunks are waiting to be written to disk. The leader will
- *   resend this chunk.
- * - `rest`, if storing this snapshot has already failed. It is filled in as a
- *   dummy last chunk, so that the leader stops sending. The dummy is
- *   acknowledged but never stored. */
+/* Returns the message to pass to Raft for an incoming snapshot chunk, normally
+ * `message` itself. Returns NULL if our disk is too far behind; the leader will
+ * resend the chunk.
+ *
+ * If we have failed to store this snapshot, returns a substitute in *rest that
+ * ends the useless transfer early. The snapshot is not installed, and we ask
+ * for it again later. */
 const struct raft_message *
 snapshots_filter_chunk(const struct server *server,
                        const struct raft_message *message,
@@ -148,9 +147,8 @@ void snapshots_on_stored(struct server *server,
 /* Logs a failure to store the leader's snapshot, and schedules a retry. */
 void snapshots_on_store_failed(struct server *server,
                                const struct snapshot_id *id, const char *error);
-/* On a follower that failed to store a snapshot, waits for the retry delay and
- * then tells Raft about the failure. Raft then asks the leader for the snapshot
- * again. Called once per event loop iteration. */
+/* Asks the leader again for a snapshot that we failed to store, if the retry
+ * delay has passed. Never blocks; called once per event loop iteration. */
 void snapshots_retry_poll(struct server *server);
 
 /* ---- sending.c ---------------------------------------------------------- */

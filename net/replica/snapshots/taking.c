@@ -11,10 +11,9 @@ enum {
      * The delay is long, because the cause of the failure is unlikely to go
      * away soon. */
     REWRITE_S = 60,
-    /* A new snapshot is put off while a follower is still receiving the
-     * previous one, but not forever. We take it anyway once the log has grown
-     * by about this many times the usual amount between snapshots (see
-     * is_due()). */
+    /* Limits how long a snapshot is postponed while a follower receives the
+     * previous one. The wait ends when the log has grown by this factor times
+     * (snapshot_log_bytes + the previous snapshot's size). */
     SEND_GROWTH_FACTOR = 4
 };
 
@@ -53,8 +52,8 @@ static void start_snapshot(struct server *server)
     if (rewrite && !is_corrupt(server)) {
         return;
     }
-    /* While we are over the disk quota, a snapshot is always due, because it
-     * may free log space. Delay the next one, so that we do not take snapshots
+    /* While the disk quota is exceeded, the server keeps asking for snapshots
+     * in the hope of freeing space. Enforce a pause, or it would take them
      * nonstop. */
     if (server->disk_space.is_over_quota) {
         s->retry_ns = net_clock_ns() + RETRY_S * NS_PER_S;
@@ -90,10 +89,9 @@ void snapshots_submit(struct server *server, struct request *request)
         return;
     }
     if (request_params_of(request)->is_backup || clones_is_restored(server)) {
-        /* The operator may rely on this snapshot as a backup, so we must not
-         * lose it. A new server deletes its snapshots if it is added to another
-         * cluster (membership/switch_cluster.c). Prevent that by making our
-         * current cluster permanent. */
+        /* The operator may rely on this snapshot as a backup. So commit to
+         * staying in this cluster, because moving to another would erase the
+         * snapshot (membership/switch_cluster.c). */
         server_finalize_cluster_id(server);
     }
     raft_node_status(server->node, &status);
@@ -181,9 +179,9 @@ static bool is_due(struct server *server)
         return false;
     }
     raft_node_status(server->node, &status);
-    /* A follower that is receiving our current snapshot would have to start
-     * over if we took a new one. So let it finish first, unless the log has
-     * grown far too large. */
+    /* Postpone the snapshot while a follower is receiving the previous one,
+     * because that transfer would have to start over. But do not let the log
+     * grow without limit meanwhile. */
     return !status.sending_snapshot ||
            grown > SEND_GROWTH_FACTOR * (min_growth + s->file_bytes);
 }
