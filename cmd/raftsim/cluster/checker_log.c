@@ -176,9 +176,9 @@ raft_index checker_lost_index(const struct checker *checker)
     for (raft_index index = 1;
          config->member_count > 0 && index <= checker->acknowledged_index;
          index++) {
-        /* The entry must be on a majority of the members' disks. During a
-         * membership change, count only the new members: once C_old,new is
-         * committed, the leader may drop the old ones. */
+        /* The entry must still be on a majority of disks. Once C_old,new is
+         * committed, a majority of C_new is enough, because the leader may
+         * already be committing entries under C_new alone. */
         if (index > checker->committed_count ||
             !on_majority(checker, config, config->is_joint, index,
                          checker->committed[index - 1].term)) {

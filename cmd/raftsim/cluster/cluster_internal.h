@@ -33,9 +33,9 @@ void cluster_restore(struct cluster_server *server);
  * received from the leader. `self` is the struct cluster_server. */
 void cluster_on_install(void *self, const struct raft_snapshot *snapshot);
 
-/* Makes one pending snapshot durable, and tells the Raft code. A snapshot that
- * the server took itself goes first. A snapshot from the leader then waits for
- * the next call. */
+/* Makes one pending snapshot durable, and tells the Raft code. If both the
+ * server's own snapshot and one from the leader are pending, this call handles
+ * only the server's own. */
 enum raft_error cluster_publish_one(struct cluster_server *server);
 
 /* Stops a running server as in a crash. `torn` selects the pending writes that

@@ -31,9 +31,9 @@ struct machine_plugin {
     void (*crashed)(struct cluster *cluster);
     /* Frees cluster->plugin_state. */
     void (*destroy)(struct cluster *cluster);
-    /* Checks the user's state machine for basic mistakes, such as reading the
-     * real clock. If it finds one, it prints a message to `err` and returns
-     * true. Called once before a randomized test of more than one seed. */
+    /* Returns true, after printing to `err`, if the user's state machine makes
+     * a basic mistake, such as reading the real clock. Called before randomized
+     * testing, but not when replaying a single seed. */
     bool (*fails_precheck)(FILE *err);
     /* The message to print if randomized testing finds no failure. */
     const char *verdict;

@@ -80,7 +80,8 @@ struct sim_disk {
     raft_index compact_through;
     raft_write_seq compact_after;
 
-    /* The sequence number of the last completed write. */
+    /* The sequence number of the last completed write. A crash resets it to 0,
+     * because a restarted server numbers its writes from 1 again. */
     raft_write_seq done;
     /* The server's own clock, used to tell how long a write has been
      * pending. */
@@ -98,9 +99,9 @@ struct sim_torn_write {
     /* A crash can interrupt an append midway. This many entries of the
      * interrupted append survive. */
     size_t entries;
-    /* How many more pending updates of currentTerm and votedFor survive the
-     * crash, oldest first. A real server keeps these values in a separate file,
-     * so they can reach the disk before earlier log writes. */
+    /* How many pending updates of currentTerm and votedFor survive (oldest
+     * first), besides any that the `writes` field covers. Real servers save
+     * these in a separate file, so they can overtake log writes. */
     size_t hard_states;
     /* How many durable entries vanish from the end of the log when the server
      * crashes. This simulates a faulty disk. */
@@ -128,10 +129,8 @@ raft_write_seq sim_disk_complete(struct sim_disk *disk, size_t count);
 /* Returns how many pending writes were submitted at least `ticks` ago. */
 size_t sim_disk_count_due(const struct sim_disk *disk, uint32_t ticks);
 
-/* Simulates a power failure, which loses unfinished writes and snapshots. The
- * counts in `torn` say how many of those writes reach the disk anyway. Also
- * resets the write sequence number, because a restarted server counts from
- * 1. */
+/* Simulates a power failure. Snapshots that are not yet durable are lost. So
+ * are all pending writes, except those that `torn` selects to survive. */
 void sim_disk_crash(struct sim_disk *disk, const struct sim_torn_write *torn);
 
 /* Returns the durable state that a server starts from. The result points into

@@ -21,8 +21,9 @@ enum {
 };
 
 struct svg_event {
-    /* The scenario event to draw. It is NULL if this part of the diagram shows
-     * the initial state, or the commentary after the last event. */
+    /* The scenario event to draw. NULL in two placeholders: one that opens the
+     * diagram with the initial state, and one that ends it with the scenario's
+     * closing remarks. */
     const struct recording_event *event;
     const struct scenario_event **annotations;
     size_t annotation_count;

@@ -183,8 +183,9 @@ static void draw_bar(const struct svg *svg, const struct segment *segment)
 
 /* ---- Drawing one server in one row of the diagram ------------------------ */
 
-/* Returns the column at which to start drawing a server's log in the left
- * margin of a diagram row. The log is right-aligned in that margin. */
+/* Each row of the diagram begins with a picture of the server's log. Returns
+ * the picture's starting position on the time axis, chosen so that it ends
+ * where the row's events begin. */
 static int prefix_log_column(const struct svg_strip *strip,
                              const struct server_state *state)
 {

@@ -45,8 +45,8 @@ static int max_of(int a, int b)
 
 /* ---- Breaks -------------------------------------------------------------- */
 
-/* Returns an array that gives, for each column of the time axis, the cost of
- * wrapping the diagram into a new row at that column. */
+/* A long diagram wraps into rows, like text. Returns an array that scores each
+ * column as a place to wrap: the higher the cost, the uglier the break. */
 static long *find_costs(const struct svg *svg, int count)
 {
     long *costs =
@@ -81,9 +81,9 @@ static long *find_costs(const struct svg *svg, int count)
     return costs;
 }
 
-/* Chooses where to wrap a diagram of `count` columns into rows. Returns an
- * array that maps each row's end column to its start column. The last row ends
- * at `count`. */
+/* Chooses where to wrap a diagram of `count` columns into rows. Read the
+ * returned array backward: the last row starts at column breaks[count], the row
+ * before it at breaks[breaks[count]], and so on. */
 static int *find_breaks(const struct svg *svg, int count)
 {
     const int servers = (int)svg->server_count;

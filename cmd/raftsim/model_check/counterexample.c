@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MIT
  *
  * counterexample.c - writes a scenario file that reproduces a safety violation
- * found by the model checker. Then replays the file to confirm the violation.
+ * found by the model checker, and replays the file to confirm it.
  *
- * The model checker stores only states. To recover the event between two
- * states, we try every event until one fits. */
+ * The model checker stores states, but not events. We recover each event by
+ * trying them all until one produces the next state. */
 #include "cmd/raftsim/model_check/counterexample.h"
 
 #include <errno.h>
@@ -124,9 +124,9 @@ static void print_timeout(const struct trace *trace,
     if (event->sent_count > 0 || to->role != RAFT_FOLLOWER) {
         fprintf(trace->out, "timeout  S%zu", event->server_index + 1);
     } else {
-        /* No election started, for example because this server is not a voter.
-         * Replaying a `timeout` command would then fail, so write a command
-         * that only advances the clock. */
+        /* The server's election timer expired without starting an election, as
+         * happens on a non-voter. A scenario's `timeout` command fails in that
+         * case, so reproduce the expiry with `tick` instead. */
         fprintf(trace->out, "tick     S%zu %u at-once", event->server_index + 1,
                 explore_settings(trace->search->model, 1).election_ticks_max);
     }

@@ -113,8 +113,9 @@ static void on_read_answered(void *self, const struct raft_read_answer *answer)
 {
     struct executor *executor = self;
 
-    /* The model checker uses read_id to carry a log index: the last write that
-     * this read must see. */
+    /* When a read begins, the model checker sets its read_id to the log index
+     * of the last committed write. The read is stale if the server has not
+     * applied that entry. */
     if (answer->confirmed && executor->machine.count < answer->read_id) {
         executor_fail(executor,
                       "Sec8: linearizability (section 8 of the Raft paper) is "

@@ -77,9 +77,9 @@ static bool is_latest(const struct executor *executor,
     if (at > 0) {
         code = log->payloads[at - 1];
     } else if (explore_changes_members(executor->model)) {
-        /* The log has no configuration entry, so expect an empty member list.
-         * Configurations are numbered from this constant, starting with the
-         * empty one. */
+        /* In tests with membership changes, a server knows no members until its
+         * log has a configuration entry. So expect the empty configuration,
+         * whose one-byte encoding is this constant. */
         code = STATE_CODEC_FIRST_CONFIG;
     }
     return config->index == at &&

@@ -56,9 +56,9 @@ void explore_print_bounds(const struct explore_model *model, FILE *out)
     fields_print_options(out, &others, ",");
 }
 
-/* A chunk size that splits a snapshot in two when the simulator replays a bug
- * found by the model checker. Snapshots in these replays are one to two times
- * this size (61 to 120 bytes). */
+/* When the model checker finds a bug with two-chunk snapshots, the simulator's
+ * replay must also send two chunks. This chunk size ensures that, because the
+ * replay's snapshots are 61 to 120 bytes long. */
 enum { PLAYER_CHUNK_BYTES = 60 };
 
 void explore_print_options(const struct explore_model *model, FILE *out)

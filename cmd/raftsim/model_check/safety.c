@@ -143,12 +143,13 @@ bool safety_is_on_quorum(const struct state_tables *tables,
     const struct raft_config before = in_force(tables, &was_log);
     const struct raft_config now = in_force(tables, &is_log);
 
-    /* A leader can commit entries and switch configuration in one step. So
-     * first try a majority of the old members, and then of the new ones. */
+    /* A leader can commit entries and change its configuration in a single
+     * step. So check whether the entry is on a quorum under the configuration
+     * either before or after that step. */
     return agree(tables, change->servers, &before, log, i) ||
-           /* Suppose that entry 5 holds the old configuration. The leader must
-            * commit that entry before switching (section 6). So the new members
-            * count only from entry 6 on. */
+           /* A leader must commit one configuration entry before it adopts the
+            * next configuration (section 6). So the newer configuration can
+            * commit only entries that follow the older one in the log. */
            (i >= latest(&was_log) &&
             agree(tables, change->servers, &now, log, i));
 }
@@ -215,9 +216,9 @@ static void check_first_commit(const struct state_tables *tables,
                  "not on a majority of disks",
                  change->server_index + 1, i + 1);
     }
-    /* Leaders that were already elected in later terms must have this entry too
-     * (Leader Completeness). They can exist because a deposed leader may still
-     * commit an entry when delayed replies reach it. */
+    /* Delayed replies can let a leader commit an entry after a newer leader has
+     * been elected. Check that every such newer leader had the entry at its
+     * election (Leader Completeness). */
     for (unsigned term = in_term + 1u; term <= EXPLORE_MAX_TERMS; term++) {
         struct explore_log leader;
 

@@ -26,15 +26,16 @@ void safety_check_commit(const struct state_tables *tables,
                          char violation[EXPLORE_VIOLATION_BYTES]);
 
 /* Checks that a server's log has at most one uncommitted membership change
- * (section 6). `committed` is the position in tables->logs where the cluster's
- * committed entries are stored. */
+ * (section 6). `committed` selects one whole log from the table tables->logs:
+ * the log of all entries committed so far. */
 void safety_check_membership_change(const struct state_tables *tables,
                                     const struct explore_server_change *change,
                                     uint16_t committed,
                                     char violation[EXPLORE_VIOLATION_BYTES]);
 
-/* Returns true if entry number i + 1 of `log` is on a majority of disks. Joint
- * consensus requires a majority of both C_old and C_new (section 6). */
+/* Returns true if entry `i` of `log`, counting from 0, is on a majority of
+ * disks. Joint consensus requires a majority of both C_old and C_new (section
+ * 6). */
 bool safety_is_on_quorum(const struct state_tables *tables,
                          const struct explore_server_change *change,
                          const struct explore_log *log, size_t i);

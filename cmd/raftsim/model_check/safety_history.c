@@ -123,32 +123,33 @@ static uint32_t clear(struct safety_histories *histories, uint32_t number,
             history.leaders[term] = 0;
         }
         if (term <= lowest) {
-            /* Forget the log that this term's leader had when elected. It was
-             * kept to check entries that leaders of earlier terms might still
-             * commit. No server is in an earlier term now. */
+            /* A leader's log is saved only to check Leader Completeness when an
+             * older leader commits an entry late. No server remains in a term
+             * before `term`, so forget this log. */
             history.leader_logs[term] = 0;
         }
     }
     for (size_t i = 0; i < EXPLORE_MAX_LOG; i++) {
         if (history.commit_terms[i] < lowest) {
-            /* Forget the term in which this entry was committed. It only served
-             * to tell which leaders must have the entry. All servers are past
-             * that term, so every future leader must. */
+            /* Every future leader must have this entry, because all servers are
+             * past the term in which it was committed. The exact term no longer
+             * matters, so forget it. */
             history.commit_terms[i] = 0;
         }
     }
     return number_of(histories, &history);
 }
 
+/* Takes the history with id `number`, and erases the details of the terms that
+ * every server has left (those below `lowest`). Returns the resulting history's
+ * id. Results are cached, because this runs after every event. */
 static uint32_t cleared(struct safety_histories *histories, uint32_t number,
                         uint8_t lowest)
 {
-    /* After every event, the model checker drops obsolete terms from its record
-     * of past elections and commits. That work repeats often, so the results
-     * are cached. */
     const size_t cache_index = number * (size_t)TERM_COUNT + lowest;
 
     raft_assert(lowest < TERM_COUNT);
+    /* The cache stores each history id plus 1, so 0 means "not computed". */
     if (histories->cleared[cache_index] == 0) {
         const uint32_t after = clear(histories, number, lowest);
 

@@ -18,26 +18,27 @@ struct safety_history {
      * servers are in later terms, because the term can then never get a second
      * leader. */
     uint8_t leaders[EXPLORE_MAX_TERMS + 1];
-    /* The term in which each log entry was committed. Leaders of later terms
-     * must have the entry. The value 0 means that every future leader must have
-     * it. */
+    /* For each committed entry, the term in which it was committed. Leaders of
+     * later terms must have the entry. The term is reset to 0 once all servers
+     * have moved past it. */
     uint8_t commit_terms[EXPLORE_MAX_LOG];
-    /* For each term, the id of the log that its leader had when elected. The
-     * value n stands for item n - 1 of state_tables.logs, and 0 for none. */
+    /* The log that each term's leader had when elected, or 0 if no log is
+     * saved. Whole logs are kept in the table state_tables.logs, and this is
+     * the table index plus 1. */
     uint16_t leader_logs[EXPLORE_MAX_TERMS + 1];
-    /* The position in state_tables.logs where the cluster's committed entries
-     * are stored. */
+    /* The log of all entries committed so far. Whole logs are kept in the table
+     * state_tables.logs, and this is an index into that table. */
     uint16_t committed;
 };
 
+/* A table of every distinct history that the model checker has seen. A
+ * history's index in the table serves as its id. */
 struct safety_histories {
     struct intern bytes;
     uint64_t (*hashes)[EXPLORE_PERMUTATIONS];
     size_t hash_capacity;
-    /* A cache of the results of clear() in safety_history.c, which forgets
-     * elections and commits from old terms. It saves redoing that work after
-     * every event. Each element is a result plus 1, or 0 if not yet
-     * computed. */
+    /* A cache that speeds up erasing old terms from a history. Only cleared()
+     * in safety_history.c reads it; see there for the layout. */
     uint32_t *cleared;
     size_t cleared_capacity;
 };
@@ -49,14 +50,15 @@ struct explore_server_change {
     const uint32_t *servers;
     /* Which server changed state, as a position in `servers`. */
     size_t server_index;
-    /* The state that the server was in before this step of the model checker,
-     * as an index into the table of all server states. */
+    /* The changed server's complete state before this step. The array
+     * state_tables.servers lists every server state seen so far, and this is an
+     * index into it. */
     uint32_t was;
 };
 
-/* Creates the record of past leaders and commits for the search's first state,
- * and returns the record's id. The record starts empty, unless a test supplies
- * `initial_history`. */
+/* Adds the history that model checking starts from to the table `histories`,
+ * and returns its index there. It has no elections or commits, unless a test
+ * supplies `initial_history`. */
 uint32_t safety_history_initial(struct safety_histories *histories,
                                 struct state_tables *tables,
                                 const struct safety_history *initial_history);
@@ -70,8 +72,8 @@ size_t safety_history_memory(const struct safety_histories *histories);
 /* Checks the safety properties after one server has changed state, and
  * describes any failure in `violation`.
  *
- * The checks need a record of past elections and commits, and `number` is its
- * id. Returns the id of an updated copy of that record. */
+ * The table `histories` holds the earlier elections and commits at index
+ * `number`. Returns the index of a history that also includes this change. */
 uint32_t safety_history_after(struct safety_histories *histories,
                               struct state_tables *tables, uint32_t number,
                               const struct explore_server_change *change,

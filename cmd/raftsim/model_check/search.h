@@ -48,13 +48,13 @@ enum explore_event_type {
 struct explore_event {
     enum explore_event_type type;
     size_t server_index; /* for EXPLORE_AT_SERVER: the server that acts */
-    /* Identifies the event. If the top bit is clear, this is a message's index
-     * in state_tables.messages. If it is set, EXPLORE_EVENT() has encoded some
-     * other event, such as a timeout. */
+    /* If the top bit is clear, the event delivers, drops or duplicates the
+     * message state_tables.messages[event]. Events without a message, such as
+     * timeouts, are encoded by EXPLORE_EVENT(), which sets the top bit. */
     uint32_t event;
-    /* The acting server's state after the event, as an index into
-     * state_tables.servers. Unused if the event only drops or duplicates a
-     * message. */
+    /* For EXPLORE_AT_SERVER only: the server's state after it has handled the
+     * event. The array state_tables.servers lists every server state seen so
+     * far, and this is an index into it. */
     uint32_t to;
     size_t sent_count;
     /* The messages that the server sends, as indexes into

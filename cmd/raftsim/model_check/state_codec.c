@@ -237,9 +237,9 @@ static void disk_fields(struct image *im, struct sim_disk *disk)
 
 /* ---- Servers ------------------------------------------------------------- */
 
-/* Sorts a server's unsent messages by receiver, so that equivalent queues get
- * the same encoding. Stores their positions in held->messages, in sorted order,
- * in `order`. */
+/* Fills `order` with the indexes of a server's unsent messages, sorted by
+ * receiver. Encoding the messages in this order gives equivalent queues the
+ * same bytes. */
 static void order_held(const struct image *im, const struct raft_held *held,
                        size_t order[STATE_CODEC_MAX_HELD])
 {
@@ -248,8 +248,9 @@ static void order_held(const struct image *im, const struct raft_held *held,
             renamed(im->normalization, held->messages[i].to);
         size_t at = i;
 
-        /* Keep this sort stable. The order of messages to the same receiver
-         * affects what that receiver does. */
+        /* Insertion sort by receiver id. Keep the sort stable, so that a server
+         * restored from its encoding still sends each receiver's messages in
+         * their original order. */
         while (at > 0 && renamed(im->normalization,
                                  held->messages[order[at - 1]].to) > to) {
             order[at] = order[at - 1];
@@ -315,9 +316,9 @@ size_t state_codec_encode_server(const struct decoded_server *server,
     return im.offset;
 }
 
-/* Allocates a raft_node for a server that is being restored from its encoded
- * state. The caller must still restore the messages that the server was waiting
- * to send. */
+/* Allocates a raft_node that wraps the decoded Raft state `core`. The node's
+ * queue of outgoing messages starts empty, and the caller decodes that queue
+ * next. */
 static struct raft_node *node_around(struct raft *core)
 {
     struct raft_node *node = sim_calloc(1, sizeof(*node));

@@ -45,9 +45,9 @@ struct decoded_message {
 struct decoded_server {
     raft_server_id id;
     struct raft_node *node; /* NULL while the server is down */
-    /* The server's disk. Each pending write has a sequence number. These
-     * restart at 1 when the state is saved, so that earlier writes cannot make
-     * equal states look different. */
+    /* The server's disk. Encoding renumbers its pending writes from 1.
+     * Otherwise the model checker would treat two equal states as different,
+     * just because one had completed more writes. */
     struct sim_disk disk;
 };
 

@@ -34,8 +34,8 @@ struct explore_server {
     /* The position in state_tables.logs where the server's on-disk log is
      * stored, including compacted entries. */
     uint16_t disk_log;
-    /* The position in state_tables.logs where this server's committed entries
-     * are stored. */
+    /* The committed part of this server's log. Whole logs are kept in the table
+     * state_tables.logs, and this is an index into that table. */
     uint16_t committed;
     uint8_t term; /* current term, or the term on disk if the server is down */
     uint8_t disk_term;
@@ -69,8 +69,9 @@ struct explore_transition {
     /* The server's next state. The array state_tables.servers lists all known
      * server states, and this is an index into it. */
     uint32_t to;
-    /* The messages that the server sends in response to the event. They are
-     * stored in the array state_tables.sent, starting at this index. */
+    /* An index into the array state_tables.sent. The sent_count elements from
+     * there on are the messages that the server sends during this
+     * transition. */
     uint32_t sent;
     uint16_t sent_count;
     /* 0 if the event violates no property. Otherwise 1 + the index of the

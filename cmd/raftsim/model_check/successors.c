@@ -149,8 +149,9 @@ static bool change(const struct visit *visit, size_t server_index,
     const struct explore_transition *transition = state_tables_transition(
         &visit->search->tables, next.servers[server_index], number);
 
-    /* If the leader rejects the request, nothing changes. Do not count the
-     * request as used, because a leader may accept it later. */
+    /* Each model has a fixed list of membership changes to make. If the leader
+     * rejects this one, do not advance to the next, because a leader may accept
+     * it later. */
     if (transition->to == next.servers[server_index] &&
         transition->violation == 0) {
         return true;
@@ -183,9 +184,9 @@ static bool crash(const struct visit *visit, size_t server_index)
     const struct explore_server server =
         visit->search->tables.servers[visit->from->servers[server_index]];
 
-    /* A crash can leave an append half written. Only the oldest pending write
-     * is cut short here. Later writes get their turn in other states of the
-     * search, where they have become the oldest. */
+    /* A crash can interrupt the oldest pending disk write, so try each number
+     * of entries that might survive. To interrupt a later write, the model
+     * checker first lets the earlier ones complete. */
     for (uint32_t entries = 0; entries == 0 || entries < server.torn_entries;
          entries++) {
         for (uint32_t states = 0; states <= server.torn_states; states++) {

@@ -40,10 +40,9 @@ static void apply(struct chaos *chaos)
 
 /* ---- The run ------------------------------------------------------------- */
 
-/* Helps to make a weighted random choice. Draw a number below the sum of all
- * weights. Then call this function with each alternative's weight (`share`)
- * until it returns true. For example, with weights 3 and 7, the numbers 0 to 2
- * pick the first alternative, and 3 to 9 the second. */
+/* One step of a weighted random choice. Returns true if the random number
+ * *drawn is below this alternative's weight, `share`. Otherwise subtracts
+ * `share` from *drawn, ready for testing the next alternative. */
 static bool falls_in_share(uint64_t *drawn, uint64_t share)
 {
     if (*drawn < share) {

@@ -130,8 +130,8 @@ struct chaos_verdict {
 };
 
 /* The values of the --up-to flag, which limits the Raft features that a
- * randomized simulation uses. They are ordered from most features to fewest, so
- * a higher value is more restrictive. */
+ * randomized simulation uses. Keep them in this order: each value turns off
+ * more features than the one before it. */
 enum chaos_level {
     UP_TO_ALL = 0,
     /* Simulate elections, log replication, snapshots and membership changes.

@@ -61,8 +61,9 @@ static struct sim_put next_command(struct chaos *chaos,
         client->number = ++chaos->last_number;
         client->attempt = 1;
     }
-    /* Make the value unique: the write's serial number, a dot, and the attempt
-     * number. */
+    /* The linearizability checker needs unique values, to tell which write a
+     * read saw. For example, "k2=17.3" sets key 2 in the third attempt at the
+     * run's 17th write. */
     snprintf(pair, MAX_PAIR_BYTES, "k%u=%llu.%u", client->key,
              (unsigned long long)client->number, client->attempt);
     if (client->state != CLIENT_RETRYING || session == 0) {
@@ -75,9 +76,9 @@ static struct sim_put next_command(struct chaos *chaos,
 /* Makes the client retry after an attempt to write has definitely failed. */
 static void try_again(struct chaos *chaos, struct chaos_client *client)
 {
-    /* Tell the linearizability checker that this value was never stored. Skip
-     * that for a client with a session: it sends the same value in every
-     * attempt, so another attempt may store it. */
+    /* This attempt has failed, so tell the linearizability checker that no read
+     * may return its value. Clients with sessions (section 8) are exempt: they
+     * resend the same value, and another attempt may succeed. */
     if (session_of(chaos, client) == 0) {
         history_write_rejected(chaos->history, client->operation);
     }

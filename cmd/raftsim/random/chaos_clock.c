@@ -99,9 +99,9 @@ void chaos_repair(struct chaos *chaos, size_t server_index)
     struct chaos_server *server = &chaos->servers[server_index];
 
     if (chaos->driver.cluster->servers[server_index].disk.fails) {
-        /* The test has scheduled a disk error for this server, but all its
-         * faults should end now. A crash cancels the scheduled error, so crash
-         * the server and restart it below. */
+        /* This server's next disk write is set to fail, which would undo the
+         * repair. A crash cancels that failure, so crash the server here and
+         * restart it below. */
         driver_crash(&chaos->driver, server_index, NULL);
     }
     driver_disk_immediate(&chaos->driver, server_index);

@@ -195,12 +195,11 @@ static bool step_isolated_change(struct chaos *chaos)
 
 /* ---- Delayed leadership transfers ---------------------------------------- */
 
-/* Starts a test for stale reads after a failed leadership transfer (Raft
- * dissertation, section 6.4). The TimeoutNow message is delayed until the
- * leader abandons the transfer.
+/* Starts a test for stale reads (Raft dissertation, section 6.4) by delaying
+ * TimeoutNow until the leader abandons a leadership transfer.
  *
- * The follower can then be elected before the old leader's lease expires. So
- * the old leader must not use that lease to serve reads. */
+ * TimeoutNow starts an election without waiting for the leader's lease to
+ * expire. So the leader must stop trusting that lease. */
 static void start_late_transfer(struct chaos *chaos, size_t leader)
 {
     const size_t other = pick_other(chaos, leader);
@@ -266,9 +265,9 @@ static void mute_leader(struct chaos *chaos)
                        MAX_ELECTION_TIMEOUTS *
                            chaos->settings.election_ticks_max);
     if (sim_random_chance(&chaos->random, 500) && chaos_is_up(chaos, other)) {
-        /* A leader's lease relies on followers not voting soon after they hear
-         * from it. Restart a follower, to test that it keeps this promise even
-         * after losing its memory. */
+        /* Leader leases are safe only if a follower refuses to vote for a while
+         * after each heartbeat. Restart a follower, to test that it still
+         * refuses after a crash. */
         chaos_crash(chaos, other);
         chaos_restart(chaos, other);
     }

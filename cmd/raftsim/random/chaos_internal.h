@@ -131,11 +131,12 @@ struct chaos_fault_script {
      * of a membership change. */
     raft_index index;
     bool leader_is_muted; /* True once the leader's outgoing links are cut. */
-    /* True once the leader has been made to take a snapshot, which it will send
-     * to the lagging follower. */
+    /* The test FAULT_SCRIPT_SNAPSHOT_RACE makes the leader take one snapshot.
+     * True once it has done so. */
     bool has_snapshot;
-    /* True once the fault script has stopped delaying AppendEntries messages to
-     * the follower. Used only by FAULT_SCRIPT_SNAPSHOT_RACE. */
+    /* The test FAULT_SCRIPT_SNAPSHOT_RACE delays AppendEntries messages to one
+     * follower until that follower has received a snapshot. True once the delay
+     * is over. */
     bool is_released;
     /* The deadline of this sequence of faults, as a value of chaos->clock. An
      * unfinished sequence is abandoned then. */

@@ -6,9 +6,9 @@
 
 /* ---- Starting membership changes and snapshots --------------------------- */
 
-/* Picks random servers for the next membership change, taking their number from
- * `sizes` in rotation. Leaves out the leader if possible, to test a leader that
- * removes itself. */
+/* Picks random servers to form the next configuration. Successive changes aim
+ * for 1, 3, 5 and 2 members. Leaves out the leader if possible, to test a
+ * leader that removes itself. */
 static driver_server_set draw_next_size(struct chaos *chaos, size_t leader)
 {
     static const size_t sizes[] = {1, 3, 5, 2};
@@ -143,9 +143,9 @@ static bool has_majority(const struct raft_config *config,
     return voters == 0 || present > voters / 2;
 }
 
-/* Returns true if the group `servers` might stop being a majority when a
- * non-voting member (a learner) becomes a voter. For example, two servers are a
- * majority of three voters, but not of four. */
+/* Returns true if a learner (a non-voting member) awaits promotion, and the
+ * group `servers` might be too small for a majority afterwards. More voters can
+ * mean more votes are needed. */
 static bool has_learners_to_come(const struct raft_config *config,
                                  driver_server_set servers)
 {
@@ -158,8 +158,9 @@ static bool has_learners_to_come(const struct raft_config *config,
         has_learner = has_learner || !(member->in_old || member->in_new);
         has_all = has_all && (servers >> (member->id - 1) & 1u) != 0;
     }
-    /* Promoting a learner to voter can raise the number of votes needed. Assume
-     * that `servers` would then fall short, unless it includes every member. */
+    /* Assume the worst instead of counting votes. If a learner may become a
+     * voter, only a group that contains every member is treated as a safe
+     * majority. */
     return has_learner && !has_all;
 }
 
@@ -204,9 +205,9 @@ bool chaos_may_be_disrupted(const struct chaos *chaos)
 {
     const struct raft_options *options = &chaos->settings.options;
 
-    /* A removed server can depose leaders by requesting votes. PreVote prevents
-     * that. So does CheckQuorum combined with `stickiness`, which makes servers
-     * ignore vote requests while they have a leader. */
+    /* Removed servers can disrupt the cluster with vote requests. One defense
+     * is PreVote; the other is leader stickiness (section 6) plus CheckQuorum.
+     * Return true if this run changes membership with neither defense. */
     return chaos->profile.change > 0 && !options->pre_vote &&
            !(options->stickiness && options->check_quorum);
 }

@@ -45,10 +45,10 @@ static struct raft_options draw_options(struct sim_random *random)
         options.lease = options.stickiness && coin(random);
         draw_limits(random, &options);
         if (!options.no_op) {
-            /* This run has turned off the no-op entry that new leaders append.
-             * Remove the limit on uncommitted bytes too, or a new leader could
-             * get stuck. It needs a write to commit old entries, but would
-             * reject writes while those entries fill the limit. */
+            /* Without a no-op entry, a new leader needs a client write to
+             * commit older entries. Those entries could fill the limit on
+             * uncommitted bytes and block that write forever. So remove the
+             * limit. */
             options.max_uncommitted_bytes = 0;
         }
         return options;

@@ -311,7 +311,7 @@ static void try_majority(struct chaos *chaos)
     }
 }
 
-/* ---- Checking that the cluster recovers once all faults have ended ------- */
+/* ---- Full recovery ------------------------------------------------------- */
 
 /* Finds two followers of the current leader, and stores their server indexes in
  * `followers`. Returns false if there are fewer than two. */
@@ -334,16 +334,17 @@ static bool find_followers(const struct chaos *chaos, driver_server_set all,
     return count == 2;
 }
 
-/* Checks that a follower with a bad connection cannot depose the leader. The
- * test lets one follower reach only a second follower, which it then asks for a
- * vote. */
+/* Checks that a follower with a bad connection cannot depose the leader. One
+ * follower is cut off from every server except a second follower, and must not
+ * win that follower's vote. */
 static void try_partial_partition(struct chaos *chaos, driver_server_set all)
 {
     const struct raft_options *options = &chaos->settings.options;
     size_t followers[2];
 
-    /* Protecting the leader takes two options: PreVote, and `stickiness`, which
-     * makes servers ignore vote requests while they have a leader. */
+    /* Skip this test unless PreVote and leader stickiness (section 6) are both
+     * on. Otherwise a follower that cannot hear the leader may legitimately
+     * force an election. */
     if (!options->pre_vote || !options->stickiness ||
         !find_followers(chaos, all, followers)) {
         return;
@@ -371,25 +372,23 @@ static void repair_all(struct chaos *chaos)
     }
 }
 
-/* Checks that slow disks cannot prevent an election. Makes most disks slower
- * than the election timeout, and crashes the leader. Another server must then
- * get elected.
- *
- * This library guarantees that only if PreVote is on. See "Elections tolerate
- * slow disks" in docs/differences.md. */
+/* Crashes the leader while most disks are slower than the election timeout, and
+ * checks that a new leader is still elected. See "Elections tolerate slow
+ * disks" in docs/differences.md. */
 static void try_slow_disks(struct chaos *chaos, driver_server_set all)
 {
     const uint32_t timeout = chaos->settings.election_ticks_max;
     const int leader = chaos_leader(chaos, all);
     const driver_server_set others = leader < 0 ? 0 : all & ~(1u << leader);
 
-    /* This test crashes the leader and expects a new one despite slow disks.
-     * That takes PreVote, and a quorum of other servers. */
+    /* Skip this test unless PreVote is on and the remaining servers form a
+     * quorum. Without PreVote, a candidate would start a new term before slow
+     * disks had saved the votes for it. */
     if (!chaos->settings.options.pre_vote || chaos->profile.leases ||
         !chaos_is_quorum(chaos, others)) {
-        /* Runs that test leader leases cannot take part. Their very short
-         * election timeouts would keep expiring while a slow disk saves a
-         * vote. */
+        /* This slow-disk test is also skipped in runs that test leader leases.
+         * Those runs use very short election timeouts, which would keep
+         * expiring while a disk saves a vote. */
         return;
     }
     driver_mark(&chaos->driver, "the leader crashes while disks are slow");

@@ -90,9 +90,9 @@ void driver_disk_slow(struct driver *driver, size_t server_index,
 void driver_disk_fails(struct driver *driver, size_t server_index);
 void driver_persist(struct driver *driver, size_t server_index, size_t count);
 void driver_apply_immediate(struct driver *driver, size_t server_index);
-/* Slows down the server's state machine. After each input, the server applies
- * at most one batch of committed entries. Each driver_apply() call applies one
- * more batch. */
+/* Lets the server fall behind in applying committed entries. It applies at most
+ * max_apply_entries by itself after each message, tick or other input. Call
+ * driver_apply() to apply that many more. */
 void driver_apply_manual(struct driver *driver, size_t server_index);
 void driver_apply(struct driver *driver, size_t server_index);
 

@@ -112,9 +112,9 @@ size_t history_completed_count(const struct history *history)
 
 /* ---- Functions that work out when a key held each value ------------------ */
 
-/* Summarizes the write of one value and all reads that returned it. The
- * interval between the two times below is called a zone. The key must have held
- * the value at some point in the zone. */
+/* A zone is a time interval in which a key must have held `value`, at least
+ * briefly, to explain that value's write and reads. Its ends are first_end and
+ * last_begin, in either order. */
 struct zone {
     uint64_t value;
     /* The earliest end time of any write or read of `value`. */
@@ -209,9 +209,9 @@ static struct zone zone_of(const struct history_operation *write,
  * first kind a "forward zone". */
 static bool is_forward(const struct zone *zone)
 {
-    /* Suppose that a write of x=1 ends at time 3, and a read that starts at
-     * time 8 returns 1. No value is written twice, so x was 1 the whole
-     * time. */
+    /* Suppose that a write of x=1 ends at time 3 (first_end), and a read of 1
+     * starts at 8 (last_begin). No value is written twice, so x stayed 1 from 3
+     * to 8. */
     return zone->first_end < zone->last_begin;
 }
 
@@ -236,27 +236,29 @@ static int by_left(const void *left, const void *right)
 static const struct zone *find_conflict(struct zone *zones, size_t count,
                                         const struct zone **other)
 {
+    /* The most recent time interval throughout which the key had to keep one
+     * value, or NULL if the loop has found none yet. */
     const struct zone *last = NULL;
 
     qsort(zones, count, sizeof(*zones), by_left);
     for (size_t i = 0; i < count; i++) {
         const struct zone *zone = &zones[i];
-        /* The earliest time at which a write or read of this value finished.
-         * The value must have been stored by then. */
+        /* The key must have received zone->value by this time, because an
+         * operation that wrote or read the value had already finished. */
         const uint64_t reached =
             is_forward(zone) ? left_of(zone) : right_of(zone);
 
-        /* The key had to keep one value throughout the time interval `last`. If
-         * it also held another value during that interval, the history is not
-         * linearizable. */
+        /* A key cannot hold two values at once. Report a conflict if this
+         * zone's value had to appear while the key still had to keep an earlier
+         * value. */
         if (last != NULL && reached < right_of(last)) {
             *other = last;
             return zone;
         }
         if (is_forward(zone)) {
-            /* Remember this time interval, in which the key had to keep one
-             * value. Earlier intervals can be forgotten, because they ended
-             * before any unchecked interval starts. */
+            /* From now on, look for overlaps with this time interval instead of
+             * the previous one. The intervals are sorted by start time, so none
+             * of the remaining ones can overlap the previous one. */
             last = zone;
         }
     }

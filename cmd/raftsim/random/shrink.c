@@ -139,9 +139,9 @@ static void remove_kinds(struct shrink *shrink, size_t words)
             first = shrink->omitted[k] ? k : first;
             count += shrink->omitted[k] ? 1 : 0;
         }
-        /* Try deleting all `count` matching events at once. Do so only at the
-         * first match, to avoid repeating the attempt. Four or fewer events are
-         * left for a later pass. */
+        /* Try deleting all events of the same kind as event i, such as all
+         * reads. Try each kind only once, at its first event, and only if it
+         * has enough events to be worthwhile. */
         if (first == i && count > 4) {
             (void)try_without_omitted(shrink);
         }
@@ -255,9 +255,9 @@ void shrink_write(const struct shrink *shrink, FILE *out)
     struct scenario_error error;
 
     for (size_t i = 0; i < shrink->best_count; i++) {
-        /* Replay this line, so that the plugin for a user's state machine can
-         * print the data of each client write. That data is generated during
-         * the run, and is not in the scenario. */
+        /* When a user's state machine is tested, its client writes are
+         * generated only as the scenario runs. So run this line, and let the
+         * plugin describe any write it generates in `out`. */
         if (cluster_plugin != NULL) {
             cluster_plugin->scenario_out = out;
             (void)player_step(player, &error);

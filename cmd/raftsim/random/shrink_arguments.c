@@ -97,9 +97,9 @@ void shrink_prepare(struct shrink *shrink)
         }
     }
     if (!shrink_try(shrink)) {
-        /* With all the replacements above, the scenario no longer fails in the
-         * same way. Try them one at a time, and keep those that preserve the
-         * failure. */
+        /* The original failure disappeared when we made all elections start
+         * with a `timeout` command. Convert the elections one at a time
+         * instead, and keep each conversion that preserves the failure. */
         for (size_t i = count; i-- > 0 && shrink->best_count == count;) {
             if (started_election[i] && shrink->events_left > 0) {
                 convert_to_timeout(edit_candidate(shrink, i));

@@ -77,9 +77,9 @@ static void capture_log(struct recording *recording, struct server_state *to,
             : unchanged_prefix_length(to, before, log_only_appended, server);
 
     if (before != NULL && same == before->entry_count) {
-        /* The log has at most grown since its previous copy, so reuse that
-         * copy's array. New entries go past the end of the previous copy, and
-         * cannot disturb it. */
+        /* No entry has been removed or replaced since this log was last
+         * recorded. Save memory by sharing the array from that time: appending
+         * to it leaves the recorded entries intact. */
         to->entries = before->entries;
         to->entry_capacity = before->entry_capacity;
     } else if (before != NULL && same == to->entry_count) {
@@ -208,8 +208,8 @@ static bool is_held(const struct cluster_state *now,
            (now->links[i].from != m->from || now->links[i].to != m->to)) {
         i++;
     }
-    /* A message in flight counts as delayed if its link is in the list of
-     * faulty links. */
+    /* A faulty link either drops or delays messages. This message is still in
+     * flight, so if its link is faulty, it is being delayed. */
     return i < now->link_count;
 }
 

@@ -37,10 +37,9 @@ struct cluster_state_link {
 struct cluster_state {
     size_t event_count; /* the number of scenario events played so far */
     uint64_t time;      /* simulated time, in ticks */
-    /* Identifies the event that shows the status of the latest client write:
-     * its result if known, and otherwise its proposal. That event is
-     * recording->sim_events[client - 1]. The value is 0 before the first
-     * write. */
+    /* Used to show how far the latest client write has got. The most recent
+     * event about that write is recording->sim_events[client - 1]. The value is
+     * 0 before the first write. */
     size_t client;
     size_t server_count;
     struct server_state *servers;
@@ -74,8 +73,8 @@ void cluster_state_find_messages(struct recording *recording,
  * shares log entries with the previous copy, `before`, which may be NULL. */
 struct server_state cluster_state_capture_server(
     struct recording *recording, const struct server_state *before,
-    /* Set log_only_appended if the log has lost or replaced no entry since the
-     * previous copy. */
+    /* The caller passes true for log_only_appended if no log entry has been
+     * removed or replaced since the state `before` was captured. */
     bool log_only_appended, const struct cluster_server *server,
     /* If false, a stopped server is shown as "not started" instead of
      * "down". */

@@ -125,7 +125,8 @@ static void add_rules(struct event_summary *event_summary,
                       struct recording *recording, const struct sim_event *step)
 {
     /* A scenario can disable one Raft rule to show what goes wrong without it.
-     * That rule's outcome is forced, so leave it out of the summary. */
+     * Leave that rule out of the summary, because the server is not really
+     * following it. */
     const uint32_t disabled_rule = recording->settings.options.without.rule;
 
     for (size_t i = 0; i < step->rule_count; i++) {

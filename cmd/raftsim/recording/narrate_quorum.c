@@ -114,16 +114,16 @@ static server_set holders_of(const struct cluster_state *now,
     return servers;
 }
 
-/* Returns true if the server is a leader that reaches too few voters to commit
- * its last entry.
- *
- * Always returns false during joint consensus, or if that entry is from an
- * earlier term. */
+/* Returns true if the server is a leader that cannot commit its last entry
+ * because too many voters are unreachable. Detects only the simple case: a
+ * current-term entry, outside joint consensus. */
 static bool is_stuck(const struct cluster_state *now, size_t server_index)
 {
     const struct server_state *leader = &now->servers[server_index];
 
-    /* A voter that already has the entry counts, even if it is unreachable. */
+    /* Committing the leader's last entry takes a majority of voters. Count
+     * those that the leader can reach, and those that already have the
+     * entry. */
     return leader->role == SERVER_ROLE_LEADER && leader->new_voters == 0 &&
            leader->entry_count > leader->commit_index &&
            leader->last_term == leader->current_term &&

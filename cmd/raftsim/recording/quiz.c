@@ -53,12 +53,12 @@ static void add_values(struct recording *recording, struct question *question)
 static void add_numbers(struct recording *recording, struct question *question,
                         uint64_t right)
 {
-    /* How many of the wrong choices are smaller than the correct number. The
-     * choices are shown sorted, so a fixed count would always put the correct
-     * one in the same place. */
+    /* Offer sometimes one and sometimes two numbers below the correct answer.
+     * The choices are shown sorted, so this keeps students from guessing the
+     * answer by its position. */
     const uint64_t less = 1 + question->revealed_at % 2;
-    /* Start with the number just above the correct answer. Students often make
-     * that mistake, so it should always be a choice. */
+    /* Students are often off by one, so the first wrong choice to offer is the
+     * correct answer plus 1. */
     uint64_t number = right + 1;
     char text[24];
 
@@ -80,9 +80,9 @@ static void add_texts(struct recording *recording, struct question *question,
         {"read", "1", "pending", "refused"},
         {"key", "none", "1", "2"},
         {"log", "none", "1", "1,1"},
-        /* This last row matches every other question, because the empty string
-         * is a prefix of any name. It offers servers as answers, as for "Whom
-         * did S2 vote for?". */
+        /* The default choices, for a question whose topic is not listed above,
+         * such as a server's vote. The empty string matches any topic, so it
+         * must come last. */
         {"", "none", "S1", "S2"}};
     size_t row = 0;
 
@@ -148,9 +148,9 @@ static void complete_question(struct recording *recording,
         strcpy(right, "none");
     }
     if (question->answer_count > 2) {
-        /* A question has at most four choices, and quiz_scan() has already
-         * added some. Keep two of them, to leave room for the correct answer
-         * and a wrong one close to it. */
+        /* A quiz question offers at most four choices. Keep only the first two
+         * collected so far, to leave room for the correct answer and a
+         * plausible wrong one. */
         question->answer_count = 2;
     }
     const char *const field = strchr(what, '.') + 1;
@@ -167,7 +167,8 @@ static void complete_question(struct recording *recording,
           sizeof(question->answers[0]), compare_answers);
     /* Find the correct answer's position among the choices, counted from 1. */
     while (strcmp(question->answers[question->right++], right) != 0) {
-        /* The loop condition does all the work. */
+        /* Empty loop body: the `while` condition itself advances to the correct
+         * answer. */
     }
     question->what = recording_strdup(recording, what);
     quiz_format_question(recording, question);
