@@ -99,8 +99,9 @@ static bool affects(const struct kv *kv, const struct kv_range *range,
     if (is_within(range, &watch->range)) {
         return true;
     }
-    /* Deleting the prefix "a/" also affects a watch on "a/b", but only if a key
-     * that matches "a/b" exists. */
+    /* Suppose that all keys under "a/" are about to be deleted, and the watch
+     * covers only "a/b". Report the change only if it will remove a key that
+     * the watch covers. */
     return is_within(&watch->range, range) &&
            kv_first(kv->root, kv_span_of(kv->root, &watch->range)) != NULL;
 }

@@ -23,9 +23,9 @@ uint8_t *net_buffer_reserve(struct net_buffer *buffer, size_t byte_count)
     if (byte_count > SIZE_MAX / 2 - count) {
         return NULL;
     }
-    /* Grow the buffer if it is too small. Also grow it if the data is larger
-     * than the gap in front of it. Otherwise we would keep moving much data to
-     * gain little room. */
+    /* We make room by moving the data to the front of the buffer. Grow the
+     * buffer first if that would leave too little room, or would copy more
+     * bytes than it frees. */
     if (buffer->start < count || byte_count > buffer->capacity - count) {
         size_t capacity = buffer->capacity;
 

@@ -49,8 +49,9 @@ const char *net_switch_send_request(struct net *net, struct net_peer *peer)
         return net_reason_foreign_cluster;
     }
     if (connection->protocol_version < frame_version_of(FRAME_SWITCH_CLUSTER)) {
-        /* The peer's protocol version has no SWITCH_CLUSTER frame, so we cannot
-         * ask it to join our cluster. Treat that as a refusal. */
+        /* We want to add this peer as a member, so it must leave its own
+         * cluster. Its software is too old to be asked, which counts as a
+         * refusal. */
         peer->declined = true;
     }
     if (peer->declined) {
@@ -86,9 +87,9 @@ const char *net_switch_on_request(struct net *net,
                                   struct net_connection *connection,
                                   const struct frame_route *route)
 {
-    /* A peer may ask us to switch clusters only once per connection. Otherwise
-     * it could flood us with these requests, and fill our send queue with
-     * refusals. */
+    /* Another cluster's leader wants us to leave our cluster and join it.
+     * Handle only one such request per connection, or our replies to a flood of
+     * them could fill the send queue. */
     if (!connection->foreign || connection->switch_requested ||
         route->to != net->self.server_id ||
         route->cluster_id != connection->hello.cluster_id) {

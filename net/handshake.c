@@ -122,9 +122,9 @@ static const char *reply_to_hello(struct net *net,
         net->stats.frames_rejected++;
         net_log_rejection(net, connection->from, rejection);
     } else if (frame->route.to == net->self.server_id) {
-        /* The peer has addressed us by our id, which signals that it will keep
-         * using this connection. Any earlier connections from that peer are
-         * therefore stale. */
+        /* A peer that does not know us yet addresses its HELLO to id 0, and may
+         * soon hang up. This peer used our real id, so this connection replaces
+         * its older ones. */
         close_older(net, connection);
     }
     const char *const reason = net_connection_send_hello(net, connection, id);

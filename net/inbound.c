@@ -41,9 +41,9 @@ oldest_non_member(const struct net *net, bool unidentified_only, size_t *count)
 static void evict_if_needed(struct net *net)
 {
     const bool is_full = net->inbound_count == NET_MAX_INBOUND;
-    /* We allow only NET_MAX_UNIDENTIFIED connections from non-members. But
-     * until we join a cluster, everyone is a non-member. During that time,
-     * count only connections that have not passed the handshake. */
+    /* Connections from non-members are limited to NET_MAX_UNIDENTIFIED. Before
+     * we join a cluster, that would hit our future members too. So until then,
+     * connections that passed the handshake are exempt. */
     const bool has_no_cluster = net->self.cluster_id == 0;
     size_t count;
     struct net_connection *victim =

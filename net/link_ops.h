@@ -24,17 +24,17 @@ enum { NET_LINK_INBOUND = -1 };
  * the struct net calls them. */
 struct net_link_ops {
     void *self;
-    /* The number of ways to connect, which we try in turn. There is one per TLS
-     * key (a server has several while keys are being rotated), plus one if
-     * plaintext is allowed. */
+    /* The number of TLS keys, plus one if plaintext is allowed. Each is a
+     * "method" of connecting, and we try them in turn. A server has several
+     * keys during key rotation. */
     size_t method_count;
     /* Sets up a new connection on socket `fd`. Sets *link to the encryption
      * state, or to NULL for plaintext. Returns NULL on success, or an error
      * message. */
     const char *(*open)(void *self, int fd,
-                        /* Which TLS key (or plaintext) to dial with, from 0 to
-                         * method_count - 1. Pass NET_LINK_INBOUND if the other
-                         * server dialed us. */
+                        /* If we dialed: the index of the TLS key to use, below
+                         * method_count (one index may stand for plaintext). If
+                         * we accepted the connection: NET_LINK_INBOUND. */
                         int method, void **link);
     /* Frees a connection's encryption state. The caller closes the socket. */
     void (*close)(void *link);

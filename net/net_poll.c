@@ -120,9 +120,9 @@ static void handle_ready(struct net *net)
  * net_wake(). */
 static int sleep_for(struct net *net, uint64_t ms)
 {
-    /* Keep this order, or a wake-up could be lost. An earlier net_wake() has
-     * set wake_wanted, which we check next. A later one sees `sleeping`, and
-     * interrupts select(). */
+    /* Set `sleeping` before reading `wake_wanted`; net_wake() does the reverse.
+     * That way, either we see its request, or it sees us asleep and interrupts
+     * select(). No wake-up is lost. */
     atomic_store(&net->sleeping, true);
     if (atomic_load(&net->wake_wanted)) {
         ms = 0;

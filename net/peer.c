@@ -34,9 +34,9 @@ struct net_peer *net_peer_create(struct net *net,
  * nothing until it becomes writable. */
 void net_peer_flush(struct net *net, struct net_peer *peer)
 {
-    /* After an incomplete write (`blocked`), an open connection waits until the
-     * socket is writable. A connection in its handshake retries anyway, because
-     * TLS may have been waiting for the peer's answer. */
+    /* If the last write stalled, wait for the socket to become writable. During
+     * the handshake, though, write again regardless: TLS also stalls writes
+     * until the peer's handshake data arrives. */
     if (peer->state < NET_PEER_HANDSHAKING ||
         (peer->state == NET_PEER_OPEN && peer->connection.blocked) ||
         !net_connection_has_output(&peer->connection)) {
@@ -75,10 +75,9 @@ void net_peer_writable(struct net *net, struct net_peer *peer)
     net_peer_flush(net, peer);
 }
 
-/* Returns true if this connection should be closed as a duplicate. We sometimes
- * dial a bare address, such as one from --peers, without knowing the server's
- * id. Only such a connection can be a duplicate, by reaching a server that we
- * are already connected to. */
+/* Returns true if this connection is unnecessary: we dialed an address without
+ * knowing who was there, and reached a server that we are already connected
+ * to. */
 static bool is_redundant(const struct net *net, const struct net_peer *peer)
 {
     for (size_t i = 0; i < net->peer_count; i++) {
@@ -111,9 +110,9 @@ static const char *mark_open(struct net *net, struct net_peer *peer)
         net->now_ms + NET_PING_INTERVAL * (uint64_t)net->heartbeat_ms;
     net_log(net, "peer connected addr=%s id=%016" PRIx64, peer->dialled,
             peer->hello.server_id);
-    /* If we dialed without knowing the peer's id, send a second HELLO that is
-     * addressed to that id. Only such a HELLO makes the peer close its stale
-     * connections from us. */
+    /* If we have only now learned the peer's id, send another HELLO, addressed
+     * to that id. This tells the peer to close any connections left over from
+     * our earlier attempts or restarts. */
     return peer->target.server_id == RAFT_NO_SERVER
                ? net_connection_send_hello(net, &peer->connection,
                                            peer->hello.server_id)

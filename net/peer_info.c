@@ -206,7 +206,8 @@ void net_add_hint(struct net *net, const char *address)
             return;
         }
     }
-    /* If the list of hints is full, drop the oldest one to make room. */
+    /* A hint is a fallback address at which to look for an unreachable member.
+     * If the list is full, drop the oldest hint. */
     if (net->hint_count == NET_MAX_HINTS) {
         net->hint_count--;
         memmove(net->hints[0], net->hints[1],
@@ -232,9 +233,9 @@ static void configure(void *self, const struct raft_config *config)
     net->has_moved = false;
     for (size_t i = 0; i < config->member_count; i++) {
         const struct raft_member *const member = &config->members[i];
-        /* If we restarted at a new address, the configuration may still list
-         * our old one. Dial the old address and accept any server id, in case
-         * we swapped addresses with another member. */
+        /* If we have moved, the configuration may still list our old address.
+         * Another member may have taken over that address, so dial it and
+         * accept whichever server answers. */
         const bool is_old_address =
             member->id == net->self.server_id &&
             strcmp(member->address, net->self.raft_address) != 0;

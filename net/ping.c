@@ -37,10 +37,9 @@ static void check_pong_timeout(struct net *net, struct net_peer *peer)
 {
     const uint64_t acked = acked_bytes(&peer->connection);
 
-    /* On a slow link, the PING may be stuck behind other data. So each TCP
-     * acknowledgment restarts the timeout, but only until the PING is
-     * delivered. Later ones prove nothing: the kernel sends them even for a
-     * hung process. */
+    /* Restart the timeout while TCP is still delivering data queued ahead of
+     * the PING. Once the PING is delivered, ignore TCP's progress: a kernel
+     * acknowledges data even if the process hangs. */
     if (acked > peer->acked_bytes && peer->acked_bytes < peer->ping_end) {
         peer->acked_ms = net->now_ms;
     }

@@ -154,15 +154,16 @@ receive_some(struct net *net, struct net_connection *connection, size_t *count)
     return NULL;
 }
 
-/* While a large AppendEntries request is arriving, the leader's heartbeats are
- * stuck behind it. To prevent an election, this gives Raft a substitute
- * heartbeat, at most once per heartbeat interval. */
+/* Makes up a heartbeat for our own Raft node while a large AppendEntries
+ * request is still arriving. The leader's real heartbeats are stuck behind that
+ * request, so we would otherwise start an election. */
 static void deliver_implied_heartbeat(struct net *net,
                                       struct net_connection *connection)
 {
     const struct net_buffer *const rx = &connection->rx;
     struct frame frame;
 
+    /* Make up at most one heartbeat per heartbeat interval. */
     if (connection->peer == NULL && connection->fd >= 0 &&
         net->now_ms - connection->last_heartbeat_ms >= net->heartbeat_ms &&
         frame_peek_heartbeat(rx->bytes + rx->start, net_buffer_count(rx),

@@ -303,8 +303,8 @@ static bool is_valid_chunk(const struct raft_install_snapshot *is)
         return false;
     }
     if (is->is_heartbeat) {
-        /* This request is only a heartbeat for a follower that needs a snapshot
-         * (an addition to the paper). It must carry no snapshot data. */
+        /* Unlike in the paper, an InstallSnapshot request can serve as a mere
+         * heartbeat. It must then carry no snapshot data. */
         return is->byte_count == 0 && !is->done;
     }
     /* The final chunk must set `done`, and is the only one that may be

@@ -19,8 +19,9 @@ struct server_advice {
     /* Advice on how to start the first server of a cluster. */
     const char *to_bootstrap;
     const char *to_join; /* advice on how to join an existing cluster */
-    /* A sentence, without its final period, that says how to add this server
-     * to a cluster that the message has just mentioned. */
+    /* Follows a log message such as "X already belongs to a cluster." It tells
+     * the operator how to add this server to that cluster. Write one sentence,
+     * without the final period. */
     const char *to_add;
     /* The name of the command-line flag that gives the address of a cluster to
      * join, such as "-join"; NULL if the program has no such flag. */

@@ -24,16 +24,16 @@ size_t batcher_target_size(struct batcher *batcher, bool decided,
     /* A batch has just completed, and its clients will probably send more
      * requests. Waiting briefly for those makes the next batch larger. */
     if (decided && batcher->count > 0) {
-        /* Estimate the number of active clients: one per request just
-         * completed, plus one per request still queued. The next batch waits
-         * for requests from only 3/4 of them, because some may send no more. */
+        /* Assume one client for each request just completed or still queued.
+         * Size the next batch for 3/4 of those clients, because some will send
+         * nothing more. */
         batcher->wanted = ((batcher->count + waiting) * 3 + 3) / 4;
         batcher->count = 0;
         batcher->until_ns = now_ns + raft_max(NS_PER_MS, batcher->round_ns / 4);
     }
-    /* Start the next batch, however small, if it has waited long enough. Never
-     * wait if batches are very slow to complete, because waiting for the
-     * previous batch could double a request's latency. */
+    /* A batch normally waits to fill up, and for the previous batch to
+     * complete. Stop waiting at the deadline. If batches are very slow, skip
+     * the wait, which could double a request's latency. */
     if (now_ns >= batcher->until_ns || batcher->round_ns >= LONG_ROUND_NS) {
         batcher->wanted = 1;
         return 1;

@@ -17,12 +17,15 @@
  * event loop time to report whether the request took effect. */
 #define GRACE_NS (200 * NS_PER_MS)
 
-/* The limit on the total size of the writes in progress. It keeps a follower's
- * forwarded writes from crowding Raft messages out of the send queue.
- *
- * The send queue (max_queue_bytes in net/net.h) must have room for this much
- * plus one maximum-size write. */
-enum { WINDOW_BYTES = 4 << 20 };
+/* New writes wait once this many bytes of writes are in progress. A follower
+ * forwards writes through the same send queue as its Raft messages, and must
+ * not fill that queue. */
+enum {
+    /* The send queue (max_queue_bytes in net/net.h) must hold this many bytes
+     * plus one maximum-size write, because the last write admitted can
+     * overshoot the limit. */
+    WINDOW_BYTES = 4 << 20
+};
 
 /* One request that the application made through the library. Both the event
  * loop and the caller use this struct, and whichever finishes last frees it.
@@ -225,8 +228,9 @@ static void collect(struct call *call, char *answer)
  * calls->lock. */
 static void submit_backlog(struct calls *calls)
 {
-    /* A follower can forward only FORWARDED_MAX requests to the leader at a
-     * time. Apply that limit whatever this server's role is. */
+    /* A follower can forward only FORWARDED_MAX requests to the leader at once.
+     * A leader obeys the limit too, since it may be a follower by the time it
+     * handles these requests. */
     while (calls->backlog.first != NULL && calls->in_server < FORWARDED_MAX &&
            calls->bytes_in_server < WINDOW_BYTES) {
         struct call *call = calls->backlog.first;

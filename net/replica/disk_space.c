@@ -17,8 +17,9 @@
 /* How often to measure free space while this server is not writing to disk.
  * During writes, the storage layer measures it anyway. */
 #define IDLE_NS (1000 * NS_PER_MS)
-/* How long a leader rejects writes after its own disk fills. The followers'
- * disks often fill at the same moment, and they need time to report that. */
+/* When the leader's disk fills, the followers' disks are probably full too, as
+ * they store the same data. The leader rejects writes for this long, until
+ * their reports can arrive. */
 #define PEER_REPORT_NS (1000 * NS_PER_MS)
 
 /* ---- This server's disk -------------------------------------------------- */
@@ -149,9 +150,9 @@ static bool quorum_lacks_space(const struct server *server, char *names,
      * space are too few to form a quorum. */
     return used > 0 && (old.yes < old.majority ||
                         (config->is_joint && new.yes < new.majority) ||
-                        /* Also reject writes just after our own disk fills. The
-                         * followers' disks may have filled too, without our
-                         * knowing yet. */
+                        /* If our own disk has only just filled, assume that the
+                         * followers' disks are full too. They store the same
+                         * data, and their reports take time to arrive. */
                         server->ticked_until_ns <
                             server->disk_space.full_since_ns + PEER_REPORT_NS);
 }
@@ -170,9 +171,9 @@ static void check_disks(struct server *server)
         quorum_lacks_space(server, names, sizeof names);
     status->disk_full_reason[0] = '\0';
     if (disk_space->rejects_writes) {
-        /* Suggest deleting data only if deletions would be accepted. That
-         * requires the adds_data() callback, which tells them apart from other
-         * writes. */
+        /* The error message suggests deleting data only if the state machine
+         * has an adds_data() callback. Without it, we cannot recognize
+         * deletions, and so reject them like any other write. */
         snprintf(status->disk_full_reason, sizeof status->disk_full_reason,
                  "no room on the disk of %s: %sfree up disk space there", names,
                  server->machine.adds_data != NULL ? "delete data, or " : "");
@@ -241,8 +242,9 @@ bool disk_space_wants_snapshot(const struct server *server, uint64_t grown)
     const uint64_t old_bytes = server->snapshots.file_bytes;
 
     if (server->disk_space.is_over_quota) {
-        /* A snapshot lets us delete old log files. Under a disk quota we cannot
-         * tell whether the snapshot will fit, so just try. */
+        /* Our disk quota is used up, so take a snapshot in order to delete old
+         * log files. We cannot check first that it will fit, because the
+         * reported free space ignores quotas. */
         return true;
     }
     if (server->disk_space.state == DISK_SPACE_OK) {

@@ -55,9 +55,9 @@ const char *disk_space_stall_reason(const struct server *server);
  * disk space. Returns true if the write was rejected. */
 bool disk_space_reject_write(struct server *server, struct request *request);
 
-/* Returns true if disk space is short and a new snapshot would help, by letting
- * us delete larger old files. `grown` is the number of bytes logged since the
- * previous snapshot. */
+/* Returns true if disk space is short, and taking a snapshot now would free
+ * some by replacing older log and snapshot files. `grown` is the number of
+ * bytes logged since the previous snapshot. */
 bool disk_space_wants_snapshot(const struct server *server, uint64_t grown);
 
 #endif

@@ -76,9 +76,9 @@ void server_on_message(struct server *server,
         }
         break;
     case RAFT_APPEND_ENTRIES_RESULT:
-        /* Do not advance Raft's clock before handling a follower's reply. After
-         * a pause of this process, we would conclude that our followers are
-         * silent, and step down as leader (CheckQuorum). */
+        /* Handle a follower's reply without advancing Raft's clock first.
+         * Otherwise, after a pause of this process, the leader would wrongly
+         * step down for lack of replies (CheckQuorum). */
         receive(server, message);
         break;
     case RAFT_REQUEST_VOTE:
@@ -190,9 +190,9 @@ static bool accepts_requests(struct server *server)
         clones_in_grace_period(server)) {
         return false;
     }
-    /* Reject all requests if another cluster should serve our clients instead.
-     * That can happen if an operator restores one backup on two machines. If
-     * both served clients, their data would diverge. */
+    /* A mistake, such as restoring one backup on two machines, can create two
+     * clusters instead of one. Their data would diverge, so one must reject all
+     * requests. membership/clones.h explains which one. */
     if (join_must_yield(server, reason, sizeof reason)) {
         reject_requests(server, request_queue_take_all(server->request_queue));
         return false;

@@ -167,13 +167,9 @@ static bool expects_reply(const struct server *server,
            !raft_node_config(server->node)->is_joint;
 }
 
-/* Sends a request to the leader, and on later calls checks whether it has
- * completed. The request is never resent. Called in each event loop iteration.
- *
- * A failure has one of two outcomes:
- *
- * - REQUEST_UNKNOWN: a write was sent, and may have taken effect.
- * - REQUEST_NOT_LEADER: the request had no effect, and is safe to retry. */
+/* Manages a request that may be forwarded to the leader only once. Runs in each
+ * event loop iteration: the first call sends the request, and later calls check
+ * for completion or timeout. */
 static void poll_attempt(struct server *server, struct forwarded_request *f,
                          const struct raft_status *status, uint64_t now_ns)
 {
@@ -184,6 +180,7 @@ static void poll_attempt(struct server *server, struct forwarded_request *f,
             send_to_leader(server, f, leader, now_ns);
         }
         if (f->to == RAFT_NO_SERVER) {
+            /* The request was never sent, so the caller can safely retry. */
             end_attempt(server, f, REQUEST_NOT_LEADER);
             return;
         }
@@ -192,9 +189,9 @@ static void poll_attempt(struct server *server, struct forwarded_request *f,
         if (status->last_applied >= f->read_index) {
             end_attempt(server, f, REQUEST_DONE);
         } else if (now_ns >= f->retry_ns) {
-            /* The leader reported success, but this follower is still behind
-             * it. A read must fail, because our data is stale. A write is
-             * committed, so it succeeds anyway. */
+            /* The leader carried out our forwarded request, but we timed out
+             * waiting to catch up with its log. A read must fail, since our
+             * data is stale. A write is committed, so it succeeds. */
             end_attempt(server, f,
                         is_read(f) ? REQUEST_NOT_LEADER : REQUEST_DONE);
         }
@@ -213,6 +210,7 @@ static void poll_attempt(struct server *server, struct forwarded_request *f,
     }
     if (!is_connected || now_ns >= f->retry_ns ||
         now_ns >= request_params_of(f->request)->until_ns) {
+        /* The write was sent to the leader, so it may have taken effect. */
         end_attempt(server, f, REQUEST_UNKNOWN);
     }
 }
@@ -262,8 +260,9 @@ void forward_poll(struct server *server)
     for (struct forwarded_request *f = server->forwarded.oldest, *newer;
          f != NULL; f = newer) {
         newer = f->newer;
-        /* Some requests, such as raftd's, are sent only once, because their
-         * caller does its own retries. We resend all others when necessary. */
+        /* A request with a "policy" (a hash of access rules) is forwarded only
+         * once, because its caller does its own retries. We resend other
+         * requests when necessary. */
         if (has_policy(f)) {
             poll_attempt(server, f, &status, now_ns);
         } else {
@@ -379,9 +378,9 @@ static void reply(void *self, const struct request_result *result)
     raft_node_status(asked->server->node, &status);
     message[0] = NOTE_ANSWER;
     put_u64(message + 1, asked->id);
-    /* Followers ignore a reply whose outcome is numerically greater than
-     * REQUEST_STOPPING. All such outcomes mean that the request had no effect,
-     * so send REQUEST_BUSY instead. */
+    /* The reply format allows only the enum values up to REQUEST_STOPPING; a
+     * follower drops any other as invalid. The later values all mean "no
+     * effect", so send them as REQUEST_BUSY. */
     message[HEADER_BYTES] =
         (uint8_t)(result->outcome <= REQUEST_STOPPING ? result->outcome
                                                       : REQUEST_BUSY);

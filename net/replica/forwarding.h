@@ -29,8 +29,8 @@ struct forwarded_request {
      * forwarded request succeeds; 0 until then. */
     raft_index read_index;
     /* The result code and log index that the leader reported for a forwarded
-     * write. Unused if the request's `policy` is 0, because the leader's reply
-     * then has a different format. */
+     * write. All zero if the leader's reply does not include them (see reply()
+     * in forwarding.c). */
     struct apply_result applied;
     struct forwarded_request *older, *newer;
 };

@@ -21,9 +21,9 @@ struct server_hooks {
     /* Runs in each event loop iteration, before the server takes client
      * requests from its queue. */
     void (*before_iteration)(void *self);
-    /* Runs just before the event loop proposes client writes. Use it to refresh
-     * any state that the program needs for accepting or rejecting those
-     * writes. */
+    /* Runs just before the event loop proposes client writes. For example, a
+     * newly elected leader can use it to restart the timers of client
+     * sessions. */
     void (*before_writes)(void *self, uint64_t now_ns);
     /* Lets the program propose log entries of its own, after the clients'
      * writes. For example, a leader can propose an entry that tells all servers
@@ -50,10 +50,9 @@ struct server_hooks {
      * leader. The return value becomes request_result.result. */
     uint32_t (*renew_session)(void *self, uint64_t session, uint64_t now_ns);
 
-    /* Asks the program to check whether the server at this HTTP address belongs
-     * to an accidental duplicate of our cluster. The program passes its
-     * findings to clones_poll(); membership/clones.h explains how duplicates
-     * arise. */
+    /* Should start checking whether the server at this HTTP address restored
+     * the same backup as we did, creating a rival cluster. Report the answer
+     * later, through clones_poll() (membership/clones.h). */
     void (*probe_clone)(const char *http_address);
 
     /* ---- The Raft node --------------------------------------------------- */

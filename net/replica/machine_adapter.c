@@ -17,9 +17,9 @@
 #include "raft/storage/crc32c.h"
 
 enum {
-    /* The format version, which is the first byte of the library's commands and
-     * snapshots. raftd's own formats use values below 128, so a data directory
-     * from raftd is never misread. */
+    /* The format version: the first byte of every command and snapshot that
+     * this file encodes. The raftd server's formats use values below 128, so we
+     * never mistake its data for ours. */
     VERSION = 0x81,
     /* Offset of the application's payload in a command. The version byte and a
      * timestamp come before it. */

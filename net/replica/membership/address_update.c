@@ -24,9 +24,9 @@ static bool have_we_moved(const struct server *server,
     struct net_peer_stats peer;
 
     for (size_t i = 0; net_peer_at(server->net, i, &peer); i++) {
-        /* If dialing our configured address reaches our own server, we have not
-         * moved. The address may just be spelled differently, for example as a
-         * host name instead of an IP address. */
+        /* To find out whether we have moved, see who answers at the address
+         * that the configuration lists for us. Comparing strings is not enough:
+         * a host name and an IP address may both reach us. */
         if (strcmp(peer.address, self->address) == 0 &&
             peer.responder_id != self->id) {
             return !endpoint_equal(self->address, server->raft_advertise);

@@ -131,9 +131,9 @@ void bootstrap_wait_reason(const struct server *server, char *reason,
                            size_t bytes)
 {
     const struct server_options *options = server->options;
-    /* The address that sorts first so far. We compare the addresses that
-     * servers announce, because --peers may be spelled differently on each
-     * server. */
+    /* The initial server with the alphabetically smallest address creates the
+     * cluster; this is the smallest so far. Compare the addresses that servers
+     * announce, since each may spell --peers differently. */
     const char *first = server->raft_advertise;
     const char *missing = NULL, *bootstrapper = NULL, *older = NULL;
 
@@ -153,9 +153,9 @@ void bootstrap_wait_reason(const struct server *server, char *reason,
             return;
         } else if (net_protocol_version_of(server->net, hello->server_id) <
                    NET_BOOTSTRAP_VERSION) {
-            /* This peer runs an older release, which creates the cluster
-             * whenever it is first in its own --peers list. We cannot see that
-             * list, so we wait rather than risk creating a second cluster. */
+            /* This peer runs an older release, which has a different rule for
+             * who creates the cluster. The peer might pick itself, so we wait
+             * rather than risk creating a second cluster. */
             older = peer;
         } else if (strcmp(hello->raft_address, first) <= 0) {
             /* The server whose address sorts first creates the cluster. If two
@@ -184,11 +184,9 @@ void bootstrap_wait_reason(const struct server *server, char *reason,
 
 /* ---- Checking that all initial servers have the same peer list ----------- */
 
-/* Returns a checksum of the servers listed in --peers: the sum of their ids.
- * Ids are random, so different lists almost certainly give different sums.
- *
- * We learn a server's id by connecting to it. Returns 0 until all of them are
- * connected. */
+/* Returns the sum of the ids of all servers in --peers, or 0 until we have
+ * reached them all. Servers compare their sums to detect differing lists, which
+ * works because ids are random. */
 static uint64_t initial_id_sum(const struct server *server)
 {
     const struct server_options *options = server->options;
@@ -235,9 +233,9 @@ void bootstrap_check_peers(struct server *server, char *reason, size_t bytes)
                      server->options->machine_name);
             return;
         }
-        /* Compare --peers lists only with connected peers that have no cluster
-         * yet. Skip peers that have not described their list, such as older
-         * releases. */
+        /* Servers with different --peers lists could create two clusters, so
+         * compare lists. Skip a peer that is disconnected, already has a
+         * cluster, or sent no list size (older releases send none). */
         if (hello == NULL || hello->cluster_id != 0 ||
             hello->details.initial_count == 0) {
             continue;

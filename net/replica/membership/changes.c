@@ -257,12 +257,9 @@ void changes_poll(struct server *server)
     }
 }
 
-/* Passes the addresses in an "add members" request to the network layer, which
- * tries them when a member is unreachable.
- *
- * This helps if all members restart at new addresses and lose touch. A member
- * that hears from no leader asks to be added again, and so reveals its new
- * address. */
+/* Remembers the addresses in an "add members" request as places to look for
+ * unreachable members. A member that has moved and lost touch asks to be added
+ * again, which reveals its new address. */
 static void add_address_hints(struct server *server,
                               const struct request *request)
 {

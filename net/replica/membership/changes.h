@@ -53,9 +53,9 @@ struct changes {
      * configuration; 0 if any id will do. The change fails if the server
      * reports a different id. */
     raft_server_id expected_ids[RAFT_MAX_VOTERS];
-    /* True for each member in `wanted` that may have lost its disk and
-     * restarted with a new id. Cleared once the leader has reconnected to find
-     * out. */
+    /* For each member of the new configuration: true until the leader has
+     * checked that the same server still runs at its address. A server that
+     * lost its disk returns with a new id. */
     bool maybe_replaced[RAFT_MAX_VOTERS];
     /* True once the leader has asked the servers being added to leave their own
      * clusters. A server has its own cluster if it was started with
@@ -176,10 +176,9 @@ void new_members_reset(struct server *server);
 
 /* ---- member_names.c ------------------------------------------------------ */
 
-/* Fills in the missing names in `members`, the member list of a new
- * configuration. `now` is the current configuration.
- *
- * Does nothing if any member's software might be too old to decode names. */
+/* Gives each unnamed server in `members`, a new configuration's member list,
+ * the name that it announced. Does nothing if a server there or in the current
+ * configuration (`now`) might be too old to decode names. */
 void member_names_fill(const struct server *server,
                        const struct raft_config *now,
                        struct raft_member *members, size_t count);

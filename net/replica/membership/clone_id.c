@@ -18,9 +18,9 @@ uint64_t clone_id_new(uint64_t family)
 {
     const uint64_t random = random_bits();
 
-    /* The id's top 16 bits show which data the cluster was restored from.
-     * `family` identifies that data, and may simply be the old cluster's id.
-     * Hash it, or the old cluster would look like another restored copy. */
+    /* Clusters restored from the same data recognize each other by their ids'
+     * top 16 bits. Those come from `family`, which may be the original
+     * cluster's id. Without hashing, the original would match too. */
     return random == 0
                ? 0
                : mix(family) >> (64 - FAMILY_BITS) << (64 - FAMILY_BITS) |

@@ -15,20 +15,18 @@
 #include "raft/snapshot.h"
 
 /* Returns a new id for a restored cluster, or 0 if random numbers are
- * unavailable.
- *
- * `family` is the old cluster's id, or a hash of the backup. It determines the
- * id's top 16 bits, so that clusters restored from the same data can recognize
- * each other. */
+ * unavailable. `family` identifies the restored data: pass a hash of the
+ * backup, or the original cluster's id. */
 uint64_t clone_id_new(uint64_t family);
 
-/* Returns a number that identifies a backup, for passing to clone_id_new(). It
- * is a hash of the backup's last index, last term and member ids. */
+/* Returns a hash of a backup's last index, last term and member ids. All
+ * clusters restored from one backup (its "clones") get the same hash, and so
+ * form a "family". */
 uint64_t clone_family_of(const struct raft_snapshot *backup);
 
-/* Returns true if two cluster ids differ but share their top 16 bits. That
- * means that both clusters were restored from the same data, apart from a 1 in
- * 65,536 chance. */
+/* Returns true if two different clusters were restored from the same data. A
+ * restore puts a 16-bit hash of that data into the new cluster's id. Unrelated
+ * ids match 1 time in 65,536. */
 bool clone_ids_related(uint64_t one, uint64_t other);
 
 #endif

@@ -12,18 +12,19 @@
 #include "net/replica/server.h"
 
 enum {
-    /* How many times a restored server searches for other copies of its cluster
-     * before serving clients. A repeat can find a server that was still
-     * starting. */
+    /* A server that has restored a backup asks its peers whether they restored
+     * it too. It asks this many times before serving clients, because a peer
+     * may still be starting. */
     PROBE_ROUNDS = 2,
-    /* A restored server delays clients while it searches twice for other copies
-     * of its cluster. After this many milliseconds, it stops waiting for the
-     * second search. */
+    /* After restoring a backup, a server delays clients while it asks whether
+     * its peers restored it too. This limits the delay, except that every peer
+     * is always asked once. */
     GRACE_MS = 3000
 };
 
-/* A restored cluster is recognizable by its huge log indexes. They start above
- * 2^50, which an ordinary log never reaches (see recovery/seed_snapshot.c). */
+/* Restoring a backup makes the log index jump to the current time in
+ * microseconds, which exceeds 2^50 (recovery/seed_snapshot.c). An ordinary log
+ * never grows that long. */
 bool clones_is_restored(const struct server *server)
 {
     return server->node != NULL &&
@@ -73,9 +74,9 @@ bool clones_should_probe(const struct server *server,
                : hello->cluster_id == ours && clones_switch_interrupted(server);
 }
 
-/* Connects to another cluster that was restored from the same backup as ours,
- * in case it has not found us yet. Both clusters can then work out which one
- * must stop serving clients. */
+/* An operator may restore one backup twice by mistake, creating two clusters
+ * whose data would diverge. This connects to the other cluster, so that it
+ * notices us and both can agree which one serves. */
 static void dial(struct server *server,
                  const struct cluster_clone *cluster_clone)
 {
@@ -158,16 +159,13 @@ bool clones_poll(struct server *server, bool may_probe,
     return true;
 }
 
-/* Returns true while a restored server is still searching for other copies of
- * its cluster. Clients must wait meanwhile, because two copies that both accept
- * writes would diverge. */
 bool clones_in_grace_period(const struct server *server)
 {
     const struct clones *const clones = &server->clones;
 
-    /* Always finish one search for other clusters restored from our backup.
-     * Wait for the repeated searches too, but only until GRACE_MS has
-     * passed. */
+    /* Clients must wait until we have asked every peer whether it restored the
+     * same backup as we did. They also wait while we ask again, but only until
+     * GRACE_MS has passed. */
     return clones->began_ns != 0 &&
            (clones->probe_count == 0 ||
             (clones->probe_count < PROBE_ROUNDS &&
@@ -179,9 +177,9 @@ bool clones_must_yield(const struct server *server, char *reason, size_t bytes)
     const struct clones *const clones = &server->clones;
     const char *const rejection = server->join.rejection_reason;
 
-    /* Tell the operator why we reject requests: a duplicate of our cluster is
-     * serving instead. If we have accepted writes too, the operator must choose
-     * which cluster to keep. */
+    /* One backup was restored as two clusters, and the other was chosen to
+     * serve. If ours accepted writes before that choice, the operator must
+     * decide whose data to keep. */
     if (has_conflicting_writes(server)) {
         snprintf(reason, bytes,
                  "%.90s has a cluster made of the same data, and only one may "

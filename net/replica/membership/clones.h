@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MIT
  *
- * clones.h - deals with duplicate clusters, called clones.
+ * clones.h - handles a backup that was restored on several machines by mistake.
  *
- * An operator who restores one backup on several machines gets a separate
- * cluster on each. These clones would diverge if they all accepted writes. So
- * one keeps serving, and the others join it or reject all requests. See "If you
- * recovered on more than one machine" in docs/recovery.md.
+ * Each machine then forms its own cluster, called a clone. The clones' data
+ * would diverge, so only one keeps serving. The others join it or reject
+ * requests. See "If you recovered on more than one machine" in
+ * docs/recovery.md.
  *
  * Functions with a `server` parameter run on the event loop thread. */
 #ifndef NET_REPLICA_MEMBERSHIP_CLONES_H
@@ -21,19 +21,19 @@
 struct net_hello;
 struct server;
 
-/* How strong a restored cluster's claim is to keep serving, if the same backup
- * was also restored elsewhere. The highest rank wins; on a tie, the smaller
- * cluster id does. */
+/* If one backup was restored as several clusters, only one of them may serve
+ * clients. The cluster with the highest of these ranks is chosen. On a tie, the
+ * smaller cluster id wins. */
 enum clone_rank {
-    /* No client has written to this cluster since it was restored from a
-     * backup. Discarding the cluster would lose nothing. */
+    /* No client has written to the cluster since it was restored from a
+     * backup. */
     CLONE_UNWRITTEN,
-    /* Clients have written to this cluster since it was restored from a backup.
-     * Discarding the cluster would lose those writes. */
+    /* Clients have written to the cluster since it was restored from a backup.
+     * A cluster made by --force-new-cluster always counts as written. */
     CLONE_WRITTEN,
-    /* This restored cluster does not check whether its backup was also restored
-     * elsewhere, for example because it has several members by now. It will
-     * keep serving in any case, so it ranks highest. */
+    /* The cluster will keep serving even if its backup was also restored
+     * elsewhere. Either other servers have already joined it, or it has no
+     * peers to ask (no --join or --peers). */
     CLONE_ESTABLISHED
 };
 
@@ -43,23 +43,24 @@ struct cluster_clone {
     uint64_t cluster_id;
     enum clone_rank rank;
     char http[ADDRESS_BYTES];
-    /* The Raft address at which to contact the cluster that this struct
-     * describes. Any member would do, so we use the first one listed. */
+    /* The Raft address of one member of the restored cluster. */
     char raft[RAFT_MAX_ADDRESS_BYTES];
 };
 
 struct clones {
-    /* When this server began to search for clones; 0 if it is not searching. A
-     * clone is another cluster that was restored from the same data as ours. */
+    /* When we began asking our peers whether they restored the same backup as
+     * we did; 0 if we are not asking. */
     uint64_t began_ns;
     /* How many times we have asked all known servers whether they restored the
      * same backup as we did. */
     unsigned probe_count;
-    /* The highest-ranked other cluster that was restored from the same backup
-     * as ours. Its cluster_id is 0 if we have found none. */
+    /* Another cluster that was restored from the same backup as ours; its
+     * cluster_id is 0 if we know none. If there are several, this is the one
+     * with the best claim to serve clients. */
     struct cluster_clone first;
-    /* The id of the duplicate cluster that we last contacted, to tell it that
-     * our cluster exists. This keeps us from contacting it repeatedly. */
+    /* On finding a cluster that was restored from the same backup as ours, we
+     * connect to it once, so that it notices us too. This is the id of the last
+     * such cluster. */
     uint64_t notified_cluster;
     /* True if this server must reject client requests. One backup was restored
      * as two clusters, and the other cluster was chosen to serve. */
@@ -71,48 +72,46 @@ struct clones {
  * --force-new-cluster. */
 bool clones_is_restored(const struct server *server);
 
-/* Decides whether this server must stop serving because another cluster was
- * restored from the same backup. The caller searches for such clusters, and
- * passes in its findings in each event loop iteration.
- *
- * Stores the decision in server->clones.must_yield. Returns true if the search
- * should continue. */
+/* Sets server->clones.must_yield if another cluster, restored from the same
+ * backup, should serve instead of ours. Call this in each event loop iteration.
+ * Returns true if the caller should keep looking for such clusters. */
 bool clones_poll(struct server *server,
-                 /* False if the program has stopped searching for duplicates of
-                  * our cluster. */
+                 /* True if the caller is able to ask other servers whether they
+                  * restored the same backup as we did. */
                  bool may_probe,
-                 /* The highest-ranked other cluster restored from our backup;
-                  * its cluster_id is 0 if none was found. */
+                 /* Another cluster restored from the same backup as ours; its
+                  * cluster_id is 0 if none was found. If there are several,
+                  * pass the one that clone_outranks() prefers. */
                  const struct cluster_clone *first,
-                 /* How many searches for duplicates of our cluster have
-                  * finished. Clients wait for the first ones. */
+                 /* How many times the caller has asked all known servers
+                  * whether they restored the same backup as we did. */
                  unsigned probe_count);
 
-/* Returns "written" if our restored cluster has accepted a write, or else
- * "unwritten". Duplicates of a cluster compare this to decide which one keeps
- * serving. Returns NULL unless we are searching for duplicates. */
+/* Returns "written" if clients have written to our cluster since it was
+ * restored from a backup, or else "unwritten". Returns NULL if the cluster was
+ * never restored, or has the rank CLONE_ESTABLISHED. */
 const char *clones_rank_text(const struct server *server);
 
-/* Returns true if this server has erased its log in order to join another
- * cluster, but has received no configuration yet. A crash while joining can
- * leave it in this state (switch_cluster.c). */
+/* Returns true if this server is halfway through moving to another cluster, for
+ * example after a crash. It has erased its old log, but has no new
+ * configuration yet (switch_cluster.c). */
 bool clones_switch_interrupted(const struct server *server);
 
-/* Sets clones->must_yield if our cluster (`self`) must stop serving because a
- * duplicate ranks higher. Two duplicates that both served would diverge.
- * `first` is the highest-ranked duplicate found. */
+/* If one backup was restored as two clusters, only one may serve, or their data
+ * would diverge. Chooses between ours (`self`) and the other (`first`), and
+ * sets clones->must_yield if ours loses. */
 void clones_decide(struct clones *clones, const struct cluster_clone *self,
                    const struct cluster_clone *first);
 
-/* Returns true if the program should contact a newly connected peer over HTTP.
- * That is needed if the peer's cluster looks like a duplicate of ours. It is
- * also needed to resume an interrupted attempt to join the peer's cluster. */
+/* Returns true if we should contact a newly connected peer over HTTP. We do so
+ * to ask whether it restored the same backup as we did, or to finish joining
+ * its cluster after a crash. */
 bool clones_should_probe(const struct server *server,
                          const struct net_hello *hello);
 
-/* Returns true while a restored server is checking whether its backup was also
- * restored on another machine. Clients must wait meanwhile, because two copies
- * that both accept writes would diverge. */
+/* Returns true while clients must wait, because we are checking whether the
+ * backup that we restored was also restored elsewhere. If two such clusters
+ * both accepted writes, their data would diverge. */
 bool clones_in_grace_period(const struct server *server);
 
 /* Returns true if this server must reject client requests, and then writes
