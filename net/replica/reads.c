@@ -137,9 +137,9 @@ void reads_start(struct server *server, bool accepts_requests)
     while (accepts_requests && (count = add_batch(server, now_ns)) > 0) {
         batcher_start(&reads->batcher, count, now_ns);
         start_level(server, &reads->consistent, RAFT_READ_CONSISTENT);
-        /* New reads normally wait for the current round of heartbeats to end.
-         * If these reads started no round, as in a single-server cluster,
-         * cancel that wait. */
+        /* If no heartbeat round is in flight, as in a single-server cluster,
+         * the next batch of reads has nothing to wait for. Reset the batcher so
+         * that it can start at once. */
         if (reads->rounds == 0) {
             reads->batcher = (struct batcher){0};
         }
@@ -166,9 +166,9 @@ void reads_broadcast_commit(struct server *server)
     } else if (is_awaited || now - reads->idle_since_ns >= IDLE_BROADCAST_NS) {
         reads->idle_since_ns = 0;
         reads->broadcast_index = status.commit_index;
-        /* Submit a dummy linearizable read. Raft confirms such a read with a
-         * round of heartbeats (section 8), which also carry the new commit
-         * index to the followers. */
+        /* Send the new commit index to the followers now. To trigger the
+         * heartbeats that carry it, submit a dummy linearizable read (section
+         * 8). */
         server_check_step(server, raft_node_read(server->node, ++reads->last_id,
                                                  RAFT_READ_CONSISTENT));
     }

@@ -43,8 +43,9 @@ struct reads {
     struct batcher batcher;
     /* The commit index that reads_broadcast_commit() last announced. */
     raft_index broadcast_index;
-    /* The time at which the leader became idle, if it still has a new commit
-     * index to announce to its followers; otherwise 0. */
+    /* When the leader ran out of entries to commit. If it stays idle, it sends
+     * an extra heartbeat to announce its commit index. 0 if it is busy or has
+     * nothing to announce. */
     uint64_t idle_since_ns;
 };
 

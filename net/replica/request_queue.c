@@ -38,8 +38,8 @@ struct request {
 struct queue {
     struct request *first, *last;
     size_t count;
-    /* The event loop is woken when this queue grows to `wake_at` requests. A
-     * value above 1 lets a whole batch collect first. */
+    /* Wake the event loop when this queue holds this many requests. A value
+     * above 1 lets the loop sleep until a whole batch is ready. */
     size_t wake_at;
 };
 
@@ -51,8 +51,8 @@ struct request_queue {
      * including those that the event loop has dequeued. */
     atomic_size_t waiting;
     pthread_mutex_t lock; /* protects `queues` and `stopping` */
-    /* One queue for each value of enum request_batch (writes, and linearizable
-     * reads), plus a last queue for all other requests. */
+    /* Three queues: writes, linearizable reads, and everything else. The first
+     * two are indexed by enum request_batch. */
     struct queue queues[REQUEST_BATCH_COUNT + 1];
     bool stopping;
 };

@@ -17,7 +17,9 @@ struct request_queue;
 struct request;
 
 enum request_type {
-    REQUEST_WRITE = 1, /* append `command` to the log as one entry */
+    /* Append `command` to the log as one entry. Done once the entry is
+     * committed and applied. */
+    REQUEST_WRITE = 1,
     /* A read that the leader serves without contacting the followers. The
      * leader relies on its lease: a period in which no other server can be
      * elected. HTTP clients select this with level=default. */
@@ -27,31 +29,32 @@ enum request_type {
      * level=consistent. */
     REQUEST_READ_CONSISTENT,
     /* Keep the client session with the id `session` from expiring. The leader
-     * first confirms that it still leads, as for a linearizable read. */
+     * first confirms that it still leads, as for a linearizable read.
+     *
+     * If the session has already ended, the outcome is still REQUEST_DONE, but
+     * the result code is KV_SESSION_ENDED. */
     REQUEST_RENEW_SESSION,
-    /* Change the set of voters; see enum request_change_kind. */
+    /* Change the set of voters; see enum request_change_kind. Done once C_new
+     * is committed. */
     REQUEST_CHANGE_MEMBERS,
-    REQUEST_TRANSFER, /* transfer leadership to the voter `to` */
-    /* Take a snapshot on this server now, whether or not it leads. */
+    /* Transfer leadership to the voter `to`. Done once that server leads. */
+    REQUEST_TRANSFER,
+    /* Take a snapshot on this server now, whether or not it leads. Done once
+     * everything applied so far is in a durable snapshot. */
     REQUEST_SNAPSHOT,
     /* Shut this server down cleanly. Works even before the server has joined a
-     * cluster. */
+     * cluster. Done when the process is about to exit. */
     REQUEST_STOP
 };
 
-/* How a request ended. The meaning of REQUEST_DONE depends on the request:
- * - For a write, the entry is committed and applied.
- * - For a read, the caller may now read the local state.
- * - For a session renewal, the session is alive, unless `result` is
- *   KV_SESSION_ENDED.
- * - For a membership change, C_new is committed.
- * - For a leadership transfer, the target server is the leader.
- * - For a snapshot, everything applied so far is in a durable snapshot.
- * - For a stop request, the process is about to exit.
+/* How a request ended.
  *
- * The server's status is updated before a membership change or a leadership
- * transfer completes. The caller can build its response from that status. */
+ * The server updates its status before it completes a membership change or
+ * leadership transfer, so the caller can build its response from that
+ * status. */
 enum request_outcome {
+    /* The request succeeded. After a read request, the caller may now read the
+     * local state. For other requests, see enum request_type. */
     REQUEST_DONE = 1,
     /* The request had no effect, because this server is not the leader.
      * request_result.leader_http gives the leader's address, if known. */
@@ -135,12 +138,12 @@ struct request_params {
      * deadline. A follower forwards only requests that have a deadline, because
      * the leader might never reply. */
     uint64_t until_ns;
-    /* A hash of the access rules that this request was checked against; 0 if
-     * none. A leader accepts a forwarded request only if its own rules have the
-     * same hash.
+    /* A hash of the access tokens and size limits that the caller checked this
+     * request against; 0 if unchecked. The leader rejects a forwarded request
+     * if its own hash differs.
      *
-     * The field also serves as a flag. If it is nonzero, a follower forwards
-     * the request only once, and leaves retries to the caller. */
+     * Callers that set this also do their own retries, so the server forwards
+     * their requests only once. */
     uint64_t policy;
     const uint8_t *command; /* the state machine command of a write */
     size_t command_bytes;
@@ -220,10 +223,10 @@ struct request *request_queue_take_all(struct request_queue *request_queue);
  * Returns a linked list, oldest first, or NULL if there are no such
  * requests. */
 struct request *request_queue_take_others(struct request_queue *request_queue);
-/* Dequeues all requests of the kind `which` as a linked list, if there are
- * `at_least` of them. Otherwise leaves them queued and returns NULL.
+/* Dequeues all requests of the kind `which` as a linked list. If fewer than
+ * `at_least` are queued, takes none and returns NULL.
  *
- * Either way, the event loop is next woken when `at_least` are queued. */
+ * Also makes `at_least` the queue length that next wakes the event loop. */
 struct request *request_queue_take_batch(struct request_queue *request_queue,
                                          enum request_batch which,
                                          size_t at_least);

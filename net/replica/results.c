@@ -72,9 +72,9 @@ void results_add(struct server *server, struct request *request,
                  enum request_outcome outcome,
                  const struct apply_result *applied)
 {
-    /* A write that a new leader overwrote had no effect, so it is safe to send
-     * again. Do so unless the caller handles its own retries, which it signals
-     * with a nonzero `policy`. */
+    /* A write that a new leader overwrote had no effect, so we can safely
+     * resend it. Skip requests with an access-control hash (`policy`): those
+     * come from raftd's HTTP layer, which retries by itself. */
     const bool repeats = outcome == REQUEST_SUPERSEDED &&
                          request_params_of(request)->policy == 0;
 
@@ -95,9 +95,9 @@ void results_add_forwarded(struct server *server, struct request *request,
                            const struct apply_result *applied)
 {
     if (request_params_of(request)->type == REQUEST_WRITE) {
-        /* Record a forwarded write as "not leader" in our metrics, whatever its
-         * outcome. The leader records the real outcome, which must not be
-         * counted twice. */
+        /* We forwarded this write, so the leader counts its real outcome. Count
+         * it here as "not leader", or metrics summed over all servers would
+         * include that outcome twice. */
         server->status.counts.writes[REQUEST_NOT_LEADER]++;
     }
     buffer_result(server, request, outcome, applied);

@@ -76,9 +76,9 @@ struct server_options {
     char peers[RAFT_MAX_VOTERS][ADDRESS_BYTES];
     size_t peer_count;
     size_t self_peer_index; /* this server's index in `peers` */
-    /* If true, this server checks that its peers run the same state machine.
-     * Before creating a cluster, it also checks that they all agree on who the
-     * initial servers are. */
+    /* If true, guard against misconfigured peers. Each must run the same
+     * application as this server. To create a cluster, they must also list the
+     * same initial servers. */
     bool checks_peers;
     /* The state machine's name, used to reject another program's data; "" if
      * there is none. */
@@ -100,9 +100,9 @@ struct server_options {
      * to the leader (forwarding.h). If false, it ignores all forwarding
      * messages. */
     bool accepts_forwarded;
-    /* True if this server supports forwarding membership changes from a
-     * follower to the leader (membership/forwarded_changes.h). If false, it
-     * ignores those messages. */
+    /* True if this server handles messages about forwarded membership changes:
+     * a follower's request and the leader's reply
+     * (membership/forwarded_changes.h). If false, it ignores both. */
     bool accepts_forwarded_changes;
     /* The TLS implementation for peer connections; NULL for plaintext. */
     const struct net_link_ops *link_ops;
@@ -197,9 +197,11 @@ int server_storage_exit_code(const struct storage_error *error);
  * the reason. */
 int server_open_directory(struct server *server);
 
-/* Records on disk that this server will never erase its log to join another
- * cluster (switch_cluster.c). Call this before accepting a write or adding a
- * member. Exits the process if the disk fails. */
+/* Makes this server's cluster permanent. Until then, a new single-server
+ * cluster may erase its log to join another (switch_cluster.c).
+ *
+ * Call this before accepting a write or adding a member. Exits the process if
+ * the disk fails. */
 void server_finalize_cluster_id(struct server *server);
 
 /* Checks the result of a raft_node_*() function, and returns true if it is
@@ -269,7 +271,8 @@ void server_on_message(struct server *server,
 /* Proposes client writes to Raft in batches, and fails those that Raft rejects.
  * It may hold writes back to collect a larger batch. */
 void writes_poll(struct server *server,
-                 /* False to leave new writes in the request queue. */
+                 /* If true, take new writes from the request queue. If false,
+                  * propose only those taken earlier. */
                  bool accepts_requests);
 /* Adds a read or write to the requests that this server will run itself. Used
  * when the server was about to forward the request, but has become the

@@ -12,9 +12,9 @@
 /* Limits on the number of outstanding requests. */
 enum {
     MAX_WAITING = 4096,
-    /* The limit on outstanding requests if options->waits_when_busy is set. In
-     * that mode, overload should delay requests rather than fail them. So there
-     * is room for everything that all followers can forward at once. */
+    /* The limit when overload should delay requests instead of failing them
+     * (options->waits_when_busy). It is chosen to hold everything that all
+     * followers can forward at once. */
     MAX_WAITING_WITH_BACKPRESSURE = RAFT_MAX_SLOTS * FORWARDED_MAX
 };
 

@@ -45,10 +45,10 @@ struct server_status {
     /* True if this server is alone in a cluster that holds no data, and so may
      * still abandon that cluster to join another. */
     bool may_switch_cluster;
-    /* "written" if our restored cluster has accepted a write, or else
-     * "unwritten". Duplicates of a cluster compare this to decide which one
-     * keeps serving. NULL unless we are searching for duplicates
-     * (membership/clones.h). */
+    /* Decides which cluster serves if one backup was restored twice
+     * (membership/clones.h). A "written" cluster, which has accepted a write,
+     * beats an "unwritten" one. NULL unless we are looking for such a
+     * duplicate. */
     const char *clone_rank;
     /* The leader's Raft address; "" if unknown. */
     char leader_raft[RAFT_MAX_ADDRESS_BYTES];
@@ -68,9 +68,9 @@ struct server_status {
      * The event loop must set this to 0 before it lets a follower take over as
      * leader. */
     uint64_t lease_until_ns;
-    /* True if this server is ready for clients: it knows a leader, has caught
-     * up since starting, and has a working disk. Always false while
-     * join_must_yield() makes it reject requests. */
+    /* True if this server is ready for clients. It must know a leader, have
+     * caught up since starting, and have a working disk. A server in an
+     * accidental duplicate cluster is not ready (membership/join.h). */
     bool ready;
     char not_ready_reason[STATUS_REASON_BYTES]; /* why `ready` is false */
     /* True if this server's state machine may lack keys that clients have

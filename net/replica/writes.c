@@ -105,9 +105,9 @@ static enum request_outcome propose_batch(struct server *server,
     }
     if (storage_identity(server->storage)->is_provisional &&
         is_leader(server)) {
-        /* Before the cluster's first write, commit to staying in this cluster.
-         * Moving to another one erases the log (membership/switch_cluster.c),
-         * which would lose the write. */
+        /* This is the cluster's first write, so make the cluster permanent.
+         * Until now, this server was free to erase its log and join another
+         * cluster (membership/switch_cluster.c), which would lose the write. */
         server_finalize_cluster_id(server);
     }
     error = raft_node_propose(server->node, batch->entries, batch->count,
@@ -233,9 +233,9 @@ void writes_poll(struct server *server, bool accepts_requests)
         return;
     }
     if (server->forwarded.count > 0 && is_leader(server)) {
-        /* We have become the leader, but may still hold writes that we meant to
-         * forward. Take them back now, so that they are proposed before newer
-         * writes. */
+        /* We are now the leader, but may still hold writes that we queued for
+         * forwarding as a follower. On a leader, forward_poll() returns them to
+         * our own queue, ahead of newer writes. */
         forward_poll(server);
     }
     struct request *first = server->deferred;

@@ -130,9 +130,10 @@ static const char *open_link(void *self, int fd, int method, void **opened)
         SSL_set_accept_state(ssl);
     } else {
         SSL_set_connect_state(ssl);
-        /* Turn on certificate verification, which always fails because we trust
-         * no certificate authority. Without it, a peer could get in by offering
-         * any certificate instead of the pre-shared key. */
+        /* Peers must authenticate with the pre-shared key, but by default
+         * OpenSSL would also accept any certificate. Turning on verification
+         * rejects all certificates, because we trust no certificate
+         * authority. */
         SSL_set_verify(ssl, SSL_VERIFY_PEER, NULL);
         memcpy(link->key, context->keys.keys[method], sizeof link->key);
     }
@@ -153,9 +154,9 @@ static const char *close_reason(const struct link *link, int result)
         return NULL;
     }
     if (SSL_session_reused(link->ssl)) {
-        /* The connection has failed, but not because of a wrong key. Despite
-         * its name, SSL_session_reused() means that the pre-shared key was
-         * accepted. */
+        /* Despite its name, SSL_session_reused() tells us that both sides
+         * accepted the pre-shared key. So this failure is a lost connection,
+         * not a wrong key. */
         return "connection closed by the peer";
     }
     /* Check whether we dialed a port that does not speak TLS, such as an HTTP

@@ -153,6 +153,9 @@ void forwarded_changes_stop(struct server *server)
     }
 }
 
+/* Handles the leader's reply to a membership change that we forwarded. If the
+ * reply shows that its sender no longer leads, we keep the change, to send it
+ * to the next leader. */
 static void finish_change(struct server *server,
                           struct forwarded_change *change, const uint8_t *bytes,
                           size_t byte_count)
@@ -173,8 +176,6 @@ static void finish_change(struct server *server,
                           (int)(byte_count - REPLY_REASON_AT),
                           (const char *)bytes + REPLY_REASON_AT);
     }
-    /* If neither branch above ran, the server that we asked is no longer the
-     * leader. Keep the membership change, to send it to the next leader. */
 }
 
 static void handle_reply(struct server *server, const uint8_t *bytes,

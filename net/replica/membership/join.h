@@ -19,21 +19,21 @@
 
 struct server;
 
-/* State for detecting an accidental second cluster (self_bootstrap.c). A server
- * that loses its data and restarts with --bootstrap creates a new cluster. It
- * notices the mistake when members of its old cluster connect to it. */
+/* State for noticing that this server created a second cluster by mistake,
+ * because it lost its disk and forgot its real cluster. self_bootstrap.c
+ * explains how. */
 struct self_bootstrap {
-    /* The last peer that connected to our address expecting a different server
-     * id. Kept so that error messages can name that peer. */
+    /* The last server from a different cluster that took us for one of its
+     * members. Error messages give its address. */
     struct net_hello expected_by;
-    /* When another cluster last looked for one of its members at our address; 0
-     * if never. We may have been that member before losing our disk. */
+    /* The last time that a server from a different cluster took us for one of
+     * its members; 0 if never. */
     uint64_t expected_ns;
-    /* After we create a cluster, client requests wait until this time. If we
-     * belonged to another cluster before losing our disk, its members should
-     * contact us by then. */
+    /* A server that has just created a cluster delays client requests until
+     * this time. It may have lost its disk and forgotten its real cluster,
+     * which needs time to get in touch. */
     uint64_t grace_until_ns;
-    bool warned;
+    bool warned; /* true once the mix-up has been logged */
 };
 
 /* Buffer size for the reason why a request to join a cluster failed. The reason
@@ -53,15 +53,15 @@ struct join {
     /* True if we have learned the address of another member, and have yet to
      * connect to it. */
     bool needs_redial;
-    /* Identifies the peer that is asking this server to leave its single-server
-     * cluster and join the peer's cluster. All zero if no peer is asking. */
+    /* The leader of a different cluster that wants to add us as a member, so
+     * that we would have to leave our own cluster. All zero if there is no such
+     * request. */
     struct net_hello switch_requested_by;
     /* The id of the cluster that this server last refused to join. Used to
      * avoid logging the same refusal repeatedly. */
     uint64_t declined_cluster;
-    /* The time at which this server last refused to join the cluster
-     * `declined_cluster`. Used to rate-limit the log messages about
-     * refusals. */
+    /* The last time that we refused to join a cluster. Used to rate-limit the
+     * log messages about refusals. */
     uint64_t declined_ns;
     /* The last logged reason why this server cannot join or create a cluster
      * yet; "" if none was logged. */
@@ -77,16 +77,16 @@ struct join {
     char rejection_reason[JOIN_REASON_BYTES];
 };
 
-/* Connects to the servers in --peers, and to those in join.inbound_members. A
- * server uses this to reach its peers until it has a configuration that lists
- * them. */
+/* Connects to every peer whose address we know: those listed in --peers, and
+ * cluster members that have contacted us. Used until this server has a Raft
+ * configuration to take addresses from. */
 void join_dial(struct server *server);
 
-/* Handles the handshake of a newly connected peer. If we list the peer as a
- * member but it does not know that yet, invites it to join.
+/* Handles a peer's handshake. Invites the peer into our cluster if it is in our
+ * configuration but has no cluster yet.
  *
- * If we have no configuration yet, saves the peer's address, so that we can
- * open our own connection for sending to it. */
+ * If our own configuration is still empty, remembers the peer's address, which
+ * we need for replying. */
 void join_on_hello(struct server *server, const struct net_hello *hello);
 /* Records that the peer `by` has invited this server into its cluster. The next
  * join_poll() joins that cluster. The invitation is ignored if this server
@@ -108,9 +108,9 @@ int join_poll(struct server *server);
 void switch_cluster_on_request(struct server *server,
                                const struct net_hello *by);
 
-/* Answers a leader that wants to add this server, although this server already
- * has a cluster of its own. The server either declines, or discards its own
- * cluster and joins the leader's. Returns 0, or an exit code on failure. */
+/* Answers any pending request to move this server into another cluster. Moving
+ * erases our log, so we accept only if no data would be lost. Returns 0, or an
+ * exit code on failure. */
 int switch_cluster_poll(struct server *server);
 
 /* ---- bootstrap.c --------------------------------------------------------- */
@@ -121,11 +121,13 @@ void bootstrap_wait_reason(const struct server *server, char *reason,
                            size_t bytes);
 
 /* Checks that all initial servers run the same application with the same
- * --peers list. Different lists could produce two clusters.
- *
- * Call this after bootstrap_wait_reason(), with the same `reason` buffer.
- * Create the cluster only if `reason` is empty after both calls. */
-void bootstrap_check_peers(struct server *server, char *reason, size_t bytes);
+ * --peers list, since different lists could produce two clusters. If the
+ * cluster must not be created yet, writes why to `reason`. */
+void bootstrap_check_peers(struct server *server,
+                           /* Must already hold the result of
+                            * bootstrap_wait_reason(). Left unchanged if this
+                            * check passes. */
+                           char *reason, size_t bytes);
 
 /* Returns true if the sender of `hello` is one of the servers listed in
  * --peers. A match on either its address or its server id is enough. */
@@ -140,28 +142,25 @@ int bootstrap_alone(struct server *server);
 
 /* ---- self_bootstrap.c ---------------------------------------------------- */
 
-/* Returns true if this server is alone in an empty cluster that it created
- * itself. Empty means that the cluster was not restored from existing data and
- * has accepted no write. */
+/* Returns true if this server is alone in a cluster that it created itself, and
+ * holds no client data. A cluster restored from a backup counts as holding
+ * data. */
 bool self_bootstrap_is_empty(const struct server *server);
 
-/* Records that another cluster looked for one of its members at our address. We
- * may have been that member before losing our disk. The `by` argument
- * identifies the server that connected. */
+/* Records that `by`, a server from a different cluster, took us for one of its
+ * members. Perhaps we were one, and then lost our disk, so this can make us
+ * reject clients (see self_bootstrap.c). */
 void self_bootstrap_on_expected(struct server *server,
                                 const struct net_hello *by);
 
-/* Returns true for about a second after this server creates a cluster; client
- * requests must wait meanwhile. If the server belonged to another cluster
- * before losing its disk, that cluster will contact it within this time. */
+/* Returns true while client requests must wait, for about a second after this
+ * server creates a cluster. Creating it may turn out to be a mistake, which a
+ * client's write would make permanent (see self_bootstrap.c). */
 bool self_bootstrap_in_grace_period(struct server *server);
 
-/* Returns true if this server seems to have created its cluster by mistake,
- * after losing its disk. The evidence is that its cluster is empty, and another
- * cluster expects a member at its address.
- *
- * The server must then reject requests. Advice for the operator is written to
- * `reason`. */
+/* Returns true if this server must reject clients, because it seems to have
+ * lost its disk and created a second cluster by mistake. If so, writes advice
+ * for the operator to `reason`. */
 bool self_bootstrap_must_yield(const struct server *server, char *reason,
                                size_t bytes);
 

@@ -9,9 +9,9 @@ void leader_transfer_submit(struct server *server, struct request *request)
 {
     struct leader_transfer *leader_transfer = &server->leader_transfer;
     const raft_server_id to = request_params_of(request)->to;
-    /* We can track only one transfer request, so reject a second. The Raft core
-     * might accept it, because the core can abandon the first transfer before
-     * we have answered its client. */
+    /* Reject this request if an earlier transfer request is still unanswered,
+     * because we can track only one. Raft's own check is not enough: Raft may
+     * already have given up on the earlier transfer. */
     const enum raft_error error = leader_transfer->request != NULL
                                       ? RAFT_EBUSY
                                       : raft_node_transfer(server->node, to);

@@ -64,8 +64,9 @@ bool member_names_supported(const struct server *server,
 
 /* ---- Finding each member's name ------------------------------------------ */
 
-/* Returns the name of server `id`, or "" if it has none. An address used as a
- * name is ignored, because the server's address may change later. */
+/* Returns the name of server `id`, or "" if it has none. Also returns "" if the
+ * name is just the server's address, which would be misleading once the server
+ * moves. */
 const char *member_names_announced(const struct server *server,
                                    raft_server_id id)
 {

@@ -24,8 +24,8 @@ enum {
     /* We always give a new server at least this long to answer our connection,
      * even if the client's request is about to time out. */
     MIN_DIAL_MS = 200,
-    /* The minimum time allowed for reconnecting to a member, once we discover
-     * that it has restarted with a new id. */
+    /* A member that lost its disk comes back with a new id, and is added like a
+     * new server. We wait at least this long for it to answer. */
     REPLACEMENT_MS = 1000
 };
 
@@ -111,8 +111,10 @@ static void dial(struct server *server, bool request_switch)
     net_set_targets(server->net, targets, count);
 }
 
-/* ---- Members with wiped disks -------------------------------------------- */
+/* ---- Detecting replaced members ------------------------------------------ */
 
+/* Reconnects to disconnected members that may have lost their disks. Such a
+ * member comes back with a new id, which its handshake will reveal. */
 static void redial_members(struct server *server)
 {
     struct changes *c = &server->changes;
@@ -216,9 +218,9 @@ static void merge_duplicate(struct server *server, size_t i, raft_server_id id)
     for (size_t j = 0; j < c->wanted.member_count; j++) {
         struct raft_member *member = &c->wanted.members[j];
 
-        /* The member list names server `id` twice, at positions i and j, and we
-         * keep entry j. If j's address is unreachable or outdated, replace it
-         * with i's. */
+        /* Entries i and j are two addresses of the same server, and entry i is
+         * about to be removed. Copy its address into entry j if j's own is
+         * unreachable or outdated. */
         if (member->id == id && peer_at(server, member->address, &peer) &&
             (!peer.open || peer.moved_to[0] != '\0')) {
             memcpy(member->address, c->wanted.members[i].address,
@@ -359,7 +361,7 @@ static enum new_members_state identify_all(struct server *server, uint64_t now,
     return all;
 }
 
-/* ---- Asking a new server to leave its own cluster and join ours ---------- */
+/* ---- Cluster switch requests --------------------------------------------- */
 
 /* Asks the servers being added to leave their own clusters and join ours. A
  * server has its own cluster if it was started with --bootstrap. */
@@ -367,9 +369,9 @@ static void ask_to_switch(struct server *server)
 {
     struct changes *c = &server->changes;
 
-    /* Before asking others to join our cluster, commit to staying in it
-     * ourselves. Otherwise we could move to another cluster (switch_cluster.c),
-     * and leave them without a leader. */
+    /* Make our own cluster permanent first. A server that is alone can still be
+     * recruited by another cluster, which would leave the servers that we
+     * invite without a leader. */
     server_finalize_cluster_id(server);
     c->switch_requested = true;
     c->new_members_deadline_ns = net_clock_ns() + SWITCH_S * NS_PER_S;
@@ -426,9 +428,9 @@ enum new_members_state new_members_poll(struct server *server, char *reason,
 
 /* ---- Explaining why a membership change failed --------------------------- */
 
-/* A server accepts an invitation to our cluster by announcing our cluster id.
- * So a new server that is connected, but has not announced that id, counts as
- * having declined. */
+/* Called after adding a server has failed. A server that is reachable, but has
+ * still not joined our cluster, has had enough time by now. So we report that
+ * it declined. */
 bool new_members_declined(const struct server *server, char *reason,
                           size_t bytes)
 {

@@ -169,9 +169,8 @@ void not_ready_leaderless_reason(const struct server *server, char *reason,
                           reason, bytes);
     } else if (voters.yes >= voters.majority &&
                (status.writes_vote || status.role == RAFT_CANDIDATE)) {
-        /* A majority is connected and an election is in progress. Report a slow
-         * disk as the likely cause of the delay, because each server must store
-         * its vote before replying. */
+        /* Enough servers are up, but the election has no winner yet. Tell the
+         * operator that votes may still be on their way to disk. */
         write_slow_vote_reason(&voters, status.writes_vote, reason, bytes);
     } else if (voters.yes >= voters.majority) {
         snprintf(prefix, sizeof prefix,

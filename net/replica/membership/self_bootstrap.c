@@ -1,23 +1,27 @@
 /* SPDX-License-Identifier: MIT
  *
- * self_bootstrap.c - keeps an accidentally created cluster from serving.
+ * self_bootstrap.c - stops a server that lost its disk from serving as a
+ * second, empty cluster.
  *
- * Suppose that a server loses its data, and restarts with its usual --bootstrap
- * flag. It creates a second, empty cluster. But the members of its old cluster
- * keep connecting to it, which reveals the mistake. The server then rejects all
- * requests. */
+ * Suppose that A, B and C form a cluster, and A's disk is wiped. A restarts
+ * with its usual --bootstrap flag. It remembers nothing, so it creates a new
+ * cluster. Clients of A would find their data gone.
+ *
+ * But B and C still dial A's address every second, which reveals the mistake.
+ * So A waits briefly before serving, and rejects clients if B or C connects. It
+ * can then be added back to the real cluster. */
 #include <stdio.h>
 
 #include "net/replica/server.h"
 
 enum {
-    /* How long client requests wait after this server creates a cluster. If it
-     * belonged to another cluster before losing its disk, that cluster will
-     * contact it within a second. */
+    /* How long a newly created cluster delays clients. If we lost our disk, our
+     * old cluster dials us every second. We want to discover that before
+     * accepting a write here. */
     GRACE_MS = 1100,
-    /* How long we reject clients after another cluster looks for one of its
-     * members at our address. We were probably that member, so our clients'
-     * real data is in that cluster. */
+    /* How long we reject clients each time that a different cluster takes us
+     * for one of its members. If that cluster is shut down, we resume serving
+     * after this delay. */
     EXPECTED_FOR_MS = 5000
 };
 
@@ -47,9 +51,9 @@ bool self_bootstrap_must_yield(const struct server *server, char *reason,
     const struct self_bootstrap *self_bootstrap = &server->join.self_bootstrap;
     const char *const join = server->options->join;
 
-    /* Keep serving unless our cluster is empty and another cluster recently
-     * looked for a member at our address. That combination suggests that we
-     * lost our disk, and created this cluster by mistake. */
+    /* A server that lost its disk shows two signs: it holds no client data, and
+     * its old cluster keeps trying to reach it. Keep serving unless we see
+     * both. */
     if (!self_bootstrap_is_empty(server) || self_bootstrap->expected_ns == 0 ||
         net_clock_ns() - self_bootstrap->expected_ns >
             EXPECTED_FOR_MS * NS_PER_MS) {

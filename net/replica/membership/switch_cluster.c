@@ -52,8 +52,8 @@ static int discard_old_cluster(struct server *server, uint64_t into)
 {
     struct storage_error error;
 
-    /* We are leaving our cluster, which is allowed only if we have never
-     * proposed a write. So no write can be pending. */
+    /* No write can be pending. A server that has ever proposed one refuses to
+     * switch clusters, because switching erases its log. */
     raft_assert(server->pending.count == 0);
     reads_complete_all(server, REQUEST_NOT_LEADER);
     writes_complete_all(server, REQUEST_NOT_LEADER);
@@ -80,9 +80,9 @@ static int discard_old_cluster(struct server *server, uint64_t into)
     return 0;
 }
 
-/* Reopens the data directory, which was closed in order to move to another
- * cluster. Someone could have replaced the directory while it was closed. So
- * this function fails unless it finds the expected server and cluster ids. */
+/* Reopens the data directory after it was reset for the new cluster,
+ * `cluster_id`. Fails if it holds a different server id or cluster id, which
+ * means that someone replaced it while it was closed. */
 static int reopen_directory(struct server *server, raft_server_id own_id,
                             uint64_t cluster_id)
 {

@@ -74,9 +74,9 @@ static int dry_open(void *self, int directory, const char *name, int flags)
 
     if (handle < 0 && errno == ENOENT &&
         (is_new || strcmp(name, "lock") == 0)) {
-        /* The data directory has no lock file, and we must not create one. Open
-         * the directory itself instead; any descriptor will do, because all
-         * writes are discarded. */
+        /* The lock file is missing, and a dry run must not create files. Return
+         * a descriptor for the directory instead. Any descriptor will do,
+         * because a dry run never really writes. */
         return real->open(real->self, directory, ".", O_RDONLY);
     }
     return handle;

@@ -29,10 +29,9 @@ struct recovery_machine {
      * entry. That happens if the data directory was written by a different
      * application, or by a newer version. */
     bool (*can_apply)(const struct raft_entry *entry);
-    /* Optional. Recovery restarts the log at `index`, above all old indexes, so
-     * that none is reused. This callback lets the state machine adjust any
-     * indexes in its state, `held`, before that is saved. For example, raftd
-     * sets every key's version to `index`. */
+    /* Optional. Lets the state machine update any log indexes that it stores,
+     * because the recovered log restarts at a much higher `index`. Runs just
+     * before the state, passed as `held`, is saved. */
     void (*rebase)(void *held, raft_index index);
 };
 
@@ -44,12 +43,12 @@ struct recovery_directory {
 
 /* ---- backup.c ------------------------------------------------------------ */
 
-/* Opens and verifies a running server's newest snapshot, for use as a backup.
- * The file stays readable even if a newer snapshot replaces it. On failure,
- * returns NULL and fills in *error.
+/* Opens and verifies a running server's newest snapshot, as a backup. The file
+ * stays readable even if a newer snapshot replaces it. Returns NULL and fills
+ * in *error on failure.
  *
- * Any thread may call this, but only after server_finalize_cluster_id(). Until
- * then, the server could move to another cluster, which closes its storage. */
+ * Any thread may call this. Call server_finalize_cluster_id() first, which
+ * guarantees that the server keeps its storage open. */
 struct snapshot_file_reader *recovery_open_backup(struct server *server,
                                                   struct storage_error *error);
 

@@ -3,22 +3,22 @@
  * seed_snapshot.c - writes the first snapshot of a cluster that is recovered
  * from an old cluster's data.
  *
- * The new log starts above every old index. Clients use log indexes as version
- * numbers, so a reused index could make a changed value look unchanged. */
+ * The new cluster never reuses an old log index. Clients use indexes as version
+ * numbers, so two different values could otherwise get the same version. */
 #include "net/replica/recovery/seed_snapshot.h"
 
 #include <stdio.h>
 
 #include "net/clock.h"
 
-/* The recovered log must start above every index that the old cluster used,
- * even in lost entries. The time in microseconds since 1970 is high enough,
- * because no log grows by a million entries per second. */
+/* Uses the current time, in microseconds since 1970, as the new log's starting
+ * index. No log grows by a million entries per second, so this exceeds every
+ * old index, even those of lost entries. */
 int seed_snapshot_choose_index(raft_index last, raft_index *index,
                                struct storage_error *error)
 {
-    /* JSON clients can handle so large an index: a double holds it exactly
-     * until the year 2255. */
+    /* A timestamp makes a huge log index, but JSON clients can still read it: a
+     * double holds it exactly until the year 2255. */
     *index = net_time_us();
     if (*index > last) {
         return 0;

@@ -10,23 +10,24 @@
 
 #include "net/replica/recovery/recovery.h"
 
-/* Chooses the *index at which a recovered cluster's log starts. It must exceed
- * `last`, the old log's last index, because clients may remember old indexes.
+/* Chooses the *index at which a recovered cluster's log starts: the current
+ * time in microseconds, so that no old index is reused.
  *
- * The index comes from the clock. Returns 0, or -1 with *error set if the clock
- * is too far behind. */
+ * Returns 0, or -1 with *error set if that does not exceed `last`, the old
+ * log's last index. */
 int seed_snapshot_choose_index(raft_index last, raft_index *index,
                                struct storage_error *error);
 
 /* Saves the state machine as a recovered cluster's first snapshot, with this
- * server as the only member. Returns 0, or -1 with *error set. */
+ * server as the only member. The snapshot's index comes from
+ * seed_snapshot_choose_index(). Returns 0, or -1 with *error set. */
 int seed_snapshot_write(struct storage *s,
                         const struct recovery_machine *machine,
                         const char *address,
-                        /* In: last_term is the term for the snapshot, and
-                         * last_index is the old log's last index. Out:
-                         * describes the new snapshot, which has a higher
-                         * index. */
+                        /* Set last_index to the last index of the recovered
+                         * data, and last_term to the term that the snapshot
+                         * should have. On return, describes the snapshot that
+                         * was written. */
                         struct raft_snapshot *of, struct storage_error *error);
 
 #endif

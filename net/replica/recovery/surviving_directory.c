@@ -220,8 +220,9 @@ static int create_cluster(struct survivor *survivor,
                           const char *address)
 {
     const struct recovered_state *state = survivor->state;
-    /* If we are resuming an interrupted recovery, the directory already has its
-     * new cluster id. Otherwise generate one (see clone_id.h). */
+    /* The recovered cluster needs a new id, so that the old cluster's servers
+     * cannot talk to it. If an earlier recovery was interrupted, keep the id
+     * that it chose. */
     const uint64_t cluster_id = state->is_unfinished
                                     ? state->identity.cluster_id
                                     : clone_id_new(state->identity.cluster_id);

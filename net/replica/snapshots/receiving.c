@@ -20,12 +20,11 @@ static bool can_queue_chunk(const struct server *server)
            MAX_QUEUED_BYTES;
 }
 
-/* Stops the leader from sending the rest of a snapshot that we have failed to
- * store. We ask for the snapshot again later.
+/* Cuts short the transfer of a snapshot that we failed to store. Builds in
+ * *rest, and returns, a fake chunk that reaches the end of the file.
  *
- * Returns `rest`, filled with a copy of `message` that claims to hold all
- * remaining bytes of the file. Raft acknowledges those bytes, so the leader has
- * nothing left to send. Nothing is stored or installed. */
+ * Our own Raft core acknowledges the fake chunk, so the leader stops sending.
+ * Nothing is stored or reported as installed. */
 static const struct raft_message *
 claim_remaining_bytes(const struct raft_message *message,
                       struct raft_message *rest)
@@ -54,9 +53,9 @@ snapshots_filter_chunk(const struct server *server,
     if (!can_queue_chunk(server)) {
         return NULL;
     }
-    /* If we have failed to store this snapshot, its remaining chunks are
-     * useless. Pretend that they have all arrived, so that the leader stops
-     * sending them. */
+    /* If storing this snapshot has already failed, its remaining chunks are
+     * useless. Give our Raft core a fake last chunk. The leader then hears "all
+     * bytes received", though not "installed", and stops sending. */
     return chunk->offset < chunk->file_bytes &&
                    snapshot_retry_waits_for(&server->snapshots.retry, &id)
                ? claim_remaining_bytes(message, rest)
@@ -70,16 +69,15 @@ void snapshots_store(void *self, const struct raft_install_snapshot *chunk)
     const struct snapshot_id id = snapshot_id_of_chunk(chunk);
 
     if (snapshot_retry_waits_for(&s->retry, &id)) {
-        /* We have already failed to store this snapshot, so discard the chunk.
-         * Do not read its data: we may have inflated byte_count to end the
-         * transfer early (see claim_remaining_bytes()). */
+        /* Storing an earlier part of this snapshot failed, so drop this chunk
+         * too. Do not read its bytes: it may be a fake from
+         * claim_remaining_bytes(), whose byte_count exceeds its buffer. */
         return;
     }
     if (chunk->offset == 0) {
         s->receiving = id;
-        /* If we failed to store an earlier snapshot, we may be waiting to ask
-         * the leader for it again. Cancel that wait, because a new transfer has
-         * begun. */
+        /* A new transfer has begun, so cancel any retry that was scheduled
+         * after an earlier transfer failed. */
         s->retry.waits = false;
     }
     s->receiving_from = chunk->leader_id;
@@ -129,9 +127,9 @@ void snapshots_retry_poll(struct server *server)
     struct snapshot_retry *retry = &server->snapshots.retry;
 
     if (retry->waits && leader_has_changed(server)) {
-        /* The snapshot that we failed to store came from the previous leader,
-         * whose file may have been corrupt. So ask the new leader for a
-         * snapshot at once. */
+        /* We failed to store a snapshot, and are pausing before we ask for it
+         * again. But there is now a new leader, whose copy may work, so end the
+         * pause. */
         retry->until_ns = 0;
     }
     if (snapshot_retry_is_due(retry, net_clock_ns())) {
@@ -146,9 +144,9 @@ void snapshots_on_stored(struct server *server,
 {
     struct snapshots *s = &server->snapshots;
 
-    /* Storing a snapshot succeeded, so reset the retry backoff. But keep any
-     * retry that is scheduled: it belongs to a newer transfer, which has
-     * failed. */
+    /* The snapshot is stored, so reset the retry backoff. But storing runs in
+     * the background, and a newer transfer may have failed meanwhile. In that
+     * case, keep its scheduled retry. */
     if (!s->retry.waits) {
         s->retry = (struct snapshot_retry){0};
     }

@@ -35,16 +35,18 @@ struct snapshots_peer {
     struct snapshot_id of;
     /* True once the follower has acknowledged every byte of the snapshot. */
     bool has_all;
-    /* Limits how often we verify our snapshot file and log a warning, when this
-     * follower keeps asking for the same snapshot again. */
+    /* A follower that asks for the same snapshot again may have found it
+     * corrupt. The leader then verifies its file and logs a warning. This
+     * backoff limits how often. */
     struct snapshot_retry again;
 };
 
 struct snapshots {
     struct snapshot_thread *thread;
     bool writing; /* true while this server's own snapshot is being written */
-    /* No automatic snapshot starts before this time. Set after a snapshot
-     * fails, and while the disk quota is exceeded. */
+    /* No automatic snapshot starts before this time. The pause keeps the server
+     * from trying nonstop when snapshots fail, or when they do not free enough
+     * disk space. */
     uint64_t retry_ns;
     uint64_t file_bytes; /* size of the newest snapshot file */
     /* The value of the log's bytes-written counter at the newest snapshot.
@@ -122,13 +124,12 @@ uint64_t snapshots_wal_bytes_written(const struct server *server);
 
 /* ---- receiving.c -------------------------------------------------------- */
 
-/* Returns the message to pass to Raft for an incoming snapshot chunk, normally
- * `message` itself. Returns NULL if our disk is too far behind; the leader will
- * resend the chunk.
- *
- * If we have failed to store this snapshot, returns a substitute in *rest that
- * ends the useless transfer early. The snapshot is not installed, and we ask
- * for it again later. */
+/* Screens an incoming snapshot chunk, and returns the message to pass to Raft:
+ * - normally, `message` itself;
+ * - NULL if our disk is too far behind (the leader will resend the chunk);
+ * - `rest`, filled with a fake last chunk, if storing this snapshot has already
+ *   failed. Raft acknowledges it without installing anything, so the leader
+ *   stops sending. */
 const struct raft_message *
 snapshots_filter_chunk(const struct server *server,
                        const struct raft_message *message,

@@ -11,9 +11,9 @@ enum {
      * The delay is long, because the cause of the failure is unlikely to go
      * away soon. */
     REWRITE_S = 60,
-    /* Limits how long a snapshot is postponed while a follower receives the
-     * previous one. The wait ends when the log has grown by this factor times
-     * (snapshot_log_bytes + the previous snapshot's size). */
+    /* We put off taking a new snapshot while a follower is downloading the
+     * current one. This factor limits how far the log may grow meanwhile,
+     * relative to its usual growth between snapshots. */
     SEND_GROWTH_FACTOR = 4
 };
 
@@ -89,9 +89,9 @@ void snapshots_submit(struct server *server, struct request *request)
         return;
     }
     if (request_params_of(request)->is_backup || clones_is_restored(server)) {
-        /* The operator may rely on this snapshot as a backup. So commit to
-         * staying in this cluster, because moving to another would erase the
-         * snapshot (membership/switch_cluster.c). */
+        /* The operator may rely on this snapshot as a backup, so make our
+         * cluster permanent. Otherwise a new single-server cluster may still
+         * erase its data to join another (membership/switch_cluster.c). */
         server_finalize_cluster_id(server);
     }
     raft_node_status(server->node, &status);

@@ -11,8 +11,8 @@
 #include "net/replica/server.h"
 
 /* Records the leader's commit index, which a starting server must reach before
- * it reports itself ready. Our own commitIndex may be far lower, because Figure
- * 2 caps it at our last new entry (Fig2:AE.5). */
+ * it reports itself ready. Our own commitIndex will not do, because it covers
+ * only entries that we have already received (Fig2:AE.5). */
 void status_on_append_entries(struct server *server,
                               const struct raft_message *message)
 {
@@ -97,8 +97,8 @@ static bool may_be_missing_data(const struct server *server)
 }
 
 /* Returns false if the member names and addresses in server->status are
- * outdated. The caller must then refresh them, because each change is reported
- * only once. */
+ * outdated. This call also marks them as current, so the caller must then
+ * refresh them. */
 static bool are_names_current(struct server *server)
 {
     struct last_reported *last_reported = &server->last_reported;

@@ -28,8 +28,9 @@ struct last_reported {
     bool names_changed;
     raft_server_id published_leader;
     bool ready_once;
-    /* The index that this server must apply before it reports itself ready: the
-     * first nonzero leaderCommit that it received. 0 until then. */
+    /* The index that this server must apply before it reports itself ready. It
+     * is 0 until the first nonzero leaderCommit arrives, and then keeps that
+     * value. */
     raft_index ready_index;
     /* Time of the last contact with a leader; 0 if there was none. */
     uint64_t contact_ns;
@@ -46,9 +47,10 @@ void status_on_append_entries(struct server *server,
 /* Returns the end of the leader's lease, or 0 if there is none. Until then,
  * other threads may read the state machine without asking Raft. */
 uint64_t status_lease_until_ns(const struct server *server,
-                               /* True to grant no lease, because the state
-                                * could be erased while a thread reads it (see
-                                * membership/switch_cluster.c). */
+                               /* True if this server may still erase its state
+                                * machine to join another cluster. The function
+                                * then returns 0, so that no thread is reading
+                                * during the erase. */
                                bool may_switch_cluster);
 /* Brings server.status up to date. */
 void status_refresh(struct server *server);
