@@ -19,13 +19,19 @@
 
 typedef unsigned long long ull;
 
-/* Each server has its own copy of the user's state machine. These three extra
- * copies apply each write before any server does:
- *   - COPY_FIRST: its results from apply() are taken as the correct ones.
- *   - COPY_SECOND repeats the writes, to check that apply() is deterministic.
- *   - COPY_READ is also queried after each entry, to check that queries do not
- *     change later results. */
-enum { COPY_FIRST = CLUSTER_MAX_SERVERS, COPY_SECOND, COPY_READ, COPY_COUNT };
+/* The test keeps one copy of the user's state machine per server, plus the
+ * three copies named here. These three apply each write before any server
+ * does. */
+enum {
+    /* This copy of the state machine defines the correct results of apply(). */
+    COPY_FIRST = CLUSTER_MAX_SERVERS,
+    /* This copy repeats each write, to check that apply() is deterministic. */
+    COPY_SECOND,
+    /* This copy answers a query after every write, to check that queries do not
+     * change later results. */
+    COPY_READ,
+    COPY_COUNT
+};
 /* The user's three callbacks whose output is compared between servers: apply(),
  * read() and wrong(). The last of these checks the user's invariants. */
 enum { OUTPUT_APPLY, OUTPUT_READ, OUTPUT_WRONG, OUTPUT_COUNT };
@@ -48,9 +54,9 @@ struct step {
     uint64_t random;
     /* The encoded write, or empty if this log entry is not a client write. */
     struct bytes command;
-    /* What the user's apply(), read() and wrong() produced at this log entry,
-     * on a copy of the state machine that never crashes. Every server must
-     * produce the same. */
+    /* The expected output of each of the user's callbacks at this log entry. It
+     * comes from a copy of the state machine that never crashes. Every server
+     * must produce the same. */
     struct output output[OUTPUT_COUNT];
     struct bytes snapshot; /* the snapshot taken at this entry, if any */
 };
@@ -71,13 +77,14 @@ struct plugin_state {
     struct step *steps;
     size_t step_count, step_capacity;
     uint64_t time_us;
-    /* A snapshot that has been taken but not yet serialized, or NULL. We
-     * serialize it as late as possible, to catch a state machine that lets
-     * later writes leak into its snapshots. */
+    /* A snapshot is made in two steps: freeze the state, then serialize it.
+     * This is a frozen state, or NULL. We serialize it as late as possible, to
+     * check that later writes do not alter it. */
     void *held;
     raft_index held_index;
-    /* A copy of the user's state struct, used to check that a read-only
-     * callback has not modified the state. */
+    /* The state of the state machine under test, copied before a query or
+     * snapshot. We compare it afterwards, because only apply() may change the
+     * state. */
     void *before;
     /* The name of the user's callback that is running, or NULL. */
     const char *running_callback;
@@ -221,9 +228,9 @@ static void end_read_only_call(struct plugin_state *plugin_state,
 
 /* ---- Writes and reads ---------------------------------------------------- */
 
-/* Checks the output of the user's apply(), read() or wrong() at log index
- * `index`. The first copy of the state machine to call it sets the expected
- * output. Any other copy that disagrees fails the test. */
+/* Fails the test if copies of the user's state machine give different output at
+ * log index `index`. One reference copy always runs first, and its output is
+ * saved as the expected value. */
 static void compare_output(struct plugin_state *plugin_state, size_t copy_index,
                            raft_index index, int callback, struct output output)
 {
@@ -323,16 +330,16 @@ static void apply(struct plugin_state *plugin_state, size_t copy_index,
     const struct raft_entry entry = {.type = RAFT_ENTRY_COMMAND,
                                      .bytes = command_buffer,
                                      .byte_count = (uint32_t)command->count};
-    /* apply() requires this output parameter, but nothing here reads it. It is
-     * static because it is large. */
+    /* A dummy output argument for machine->apply() below. We never read it. It
+     * is static because it is large. */
     static struct raft_effects out;
     struct apply_result applied;
     struct server_reply reply = {0};
 
     memcpy(command_buffer, command->at, command->count);
-    /* The user's apply() must not call rand(), or servers would diverge. To
-     * check this, seed the generator now. After apply(), rand() must still
-     * return the first number of its sequence. */
+    /* The user's apply() must not call rand(), or servers would diverge. Seed
+     * the generator, so that we know its next number. If apply() uses up that
+     * number, our own rand() below returns a different one. */
     srand(1); /* NOLINT */
     plugin_state->running_callback = "apply()";
     (void)machine->apply(machine->self, index, &entry, &out, &applied, &reply);
@@ -412,8 +419,8 @@ static void on_applied(struct cluster_server *server, raft_index index,
     const bool is_write = raft_is_command(entry->type);
 
     /* The simulated log holds key-value commands, which the user's state
-     * machine would not understand. So generate a substitute write for each new
-     * entry. All servers then apply that same substitute. */
+     * machine would not understand. So ask the user's code to generate a write
+     * for each new entry. Every server applies that write instead. */
     while (index > plugin_state->step_count) {
         add_step(plugin_state,
                  is_write ? hash_of(server->cluster->settings.seed << 20,
@@ -493,9 +500,9 @@ static void on_saved(struct cluster_server *server, raft_index index)
 
     plugin_state->held = copy->machine.hold(copy->machine.self);
     plugin_state->held_index = index;
-    /* Check that taking the snapshot left the state unchanged. Skip this if the
-     * user supplies hold(), a callback that makes a cheap copy of the state.
-     * Sharing data with that copy may change reference counts in the state. */
+    /* Check that taking the snapshot changed no byte of the state. Skip the
+     * check if the user supplies a hold() callback, which may legitimately
+     * update reference counts in the state. */
     end_read_only_call(plugin_state, user_state,
                        current_trial->machine->hold == NULL);
     if (plugin_state->held == NULL) {
@@ -599,9 +606,9 @@ struct machine_plugin *trial_plugin_init(const struct trial *trial)
 
 enum { MINUTE = 60, HOUR = 60 * MINUTE, DAY = 24 * HOUR };
 
-/* The test backdates its writes by many different ages, in seconds. Returns the
- * next smaller age. The ages are round numbers, because programs tend to expire
- * data after a round number of days, hours, minutes or seconds. */
+/* Counts down through round durations, in seconds: whole days, then hours,
+ * minutes and seconds. Returns the one after `age`. These are our guesses at
+ * how long the user's state machine keeps data before expiring it. */
 static int next_age(int age)
 {
     if (age > 2 * DAY) {
@@ -641,12 +648,9 @@ struct trial_hashes trial_plugin_run_standalone(time_t last_write)
         plugin_state_of(&(struct cluster){.checker = checker_create()});
     uint64_t hash = 0;
 
-    /* Give the writes old timestamps, to catch code that expires data by the
-     * real clock. Suppose that data lasts an hour, and a write is just under an
-     * hour old. Its data is alive now, but gone when the test is repeated
-     * seconds later.
-     *
-     * We do not know how long the user's data lasts, so try many ages. */
+    /* Backdate the writes by every likely data lifetime, so that some data is
+     * about to expire. The caller repeats this run seconds later. Code that
+     * expires data by the real clock then gives different results. */
     for (int age = 366 * DAY; age >= 0; age = next_age(age)) {
         const int64_t second = last_write > age ? last_write - age : 0;
 

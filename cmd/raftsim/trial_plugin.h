@@ -15,8 +15,8 @@
 /* Returns a simulator plugin that tests the user's state machine. The plugin is
  * statically allocated, and `trial` must stay valid while it is in use.
  *
- * The caller must still set the plugin's fields `fails_precheck`, `verdict` and
- * `program` (see machine_plugin.h). */
+ * The caller must fill in the plugin's preliminary check, success message and
+ * program name (see machine_plugin.h). */
 struct machine_plugin *trial_plugin_init(const struct trial *trial);
 
 struct trial_hashes {

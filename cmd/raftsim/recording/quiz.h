@@ -66,11 +66,9 @@ void quiz_scan(struct recording *recording);
 void quiz_format_question(struct recording *recording,
                           struct question *question);
 
-/* Returns the character that the user types to pick the choice at index
- * `answer`. Normally that is '1' for the first choice, '2' for the second, and
- * so on.
- *
- * If all choices are single digits, the user types the digit itself. */
+/* Returns the keyboard key that selects choice number `answer` (from 0). The
+ * keys are normally '1', '2' and so on. If every choice is a single digit, the
+ * choice "7" has the key '7'. */
 char quiz_answer_key(const struct question *question, size_t answer);
 
 /* Returns true if the scenario asks a question right after the given event. */

@@ -56,8 +56,8 @@ static const struct {
     const char *field;
     const char *answer;
     const char *says;
-    /* A sentence that announces this answer as the correct one, or NULL to use
-     * the general template in fields[]. */
+    /* The sentence that the quiz shows as its solution if `answer` is correct.
+     * If NULL, the quiz uses its usual sentence for this field. */
     const char *solution_text;
 } answers[] = {
     {"role", "leader", "a leader", NULL},
@@ -103,7 +103,8 @@ static const char *fill_template(struct recording *recording, const char *text,
             /* Insert the server's name: "S1" in "S1.match[S2]". */
             fprintf(out, "%.*s", (int)strcspn(what, "."), what);
         } else if (*text == '#') {
-            /* Insert the text in brackets: "S2" in "S1.match[S2]". */
+            /* Replace '#' with the follower or key that the question names,
+             * such as "S2" in "S1.match[S2]". */
             const char *argument = strchr(what, '[') + 1;
 
             fprintf(out, "%.*s", (int)strlen(argument) - 1, argument);

@@ -172,8 +172,8 @@ static bool is_spontaneous(const struct sim_event *step)
         const enum raft_rule rule = step->rules[i].rule;
 
         if (rule == ALL_2) {
-            /* The input was a message, not a timeout or a client request. Only
-             * a message makes a server check for a higher term (rule ALL_2). */
+            /* Rule ALL_2 checks the term of an incoming message. So the server
+             * was reacting to a message, and did not act spontaneously. */
             return false;
         }
         if (step->rules[i].taken &&
@@ -459,13 +459,13 @@ void recording_advance(struct recording *recording, uint64_t ticks)
             &recording->scenario->events[recording->played - 1];
 
         while (line->begin != last->event->begin) {
-            /* Search backward for the scenario's last `run` command, skipping
-             * any commentary or headings after it. */
+            /* The `run` command that we are extending may be followed by
+             * commentary or headings. Step back over them. */
             line--;
         }
-        /* Point to the current version of the `run` command. Editing the
-         * scenario parses that command again, so our old pointer may refer to
-         * an outdated copy. */
+        /* Refresh our pointer to the `run` command that we are extending.
+         * Adding text to a scenario can move its parsed commands to a new
+         * array. */
         last->event = line;
         recording->result =
             player_extend_run(recording->player, ticks, &recording->error);

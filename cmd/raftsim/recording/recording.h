@@ -99,9 +99,9 @@ struct recording {
     size_t sim_event_capacity;
     size_t message_capacity;
     size_t leader_change_capacity;
-    /* The latest news about the client's last write is sim_events[client - 1].
-     * That is the write's result if there is one yet, and otherwise its
-     * proposal. 0 if there has been no write. */
+    /* A 1-based index into sim_events, or 0 if no client has written yet. It
+     * locates the result of the latest client write or, until there is a
+     * result, the write's proposal. */
     size_t client;
     /* The most recent scenario line that sent client writes. */
     struct scenario_event put;

@@ -122,11 +122,9 @@ static size_t print_wrapped(FILE *out, size_t column, const char *text)
     return column;
 }
 
-/* Returns all servers that evaluated the same Raft rule as
- * event_summary->rules[i], with the same outcome.
- *
- * To avoid printing duplicates, only the first `i` with that rule and outcome
- * gets these servers. Later ones get the empty set. */
+/* Returns the servers that checked the same Raft rule as rules[i], with the
+ * same outcome. Returns the empty set if rules[i] repeats an earlier element,
+ * so that nothing is printed twice. */
 static server_set servers_of(const struct event_summary *event_summary,
                              size_t i)
 {

@@ -71,8 +71,9 @@ static size_t choose_next_server(const struct replay *replay,
                       ? WAITS_FOR_SENDER
                       : 0;
         }
-        /* Pick the server whose next event is earliest. Postponed events count
-         * too, so some server is always picked while any event is left. */
+        /* Pick the server whose next event is earliest. A server that is
+         * waiting for a message to be sent sorts last. It can still be picked,
+         * so the replay never gets stuck. */
         if (next[s].time_us != NEVER && us < *time_us) {
             first = s;
             *time_us = us;
@@ -107,9 +108,9 @@ static void merge_traces(struct replay *replay)
          * than the previous event's. Never let the replay's time go
          * backward. */
         now_us = time_us > now_us ? time_us : now_us;
-        /* If this event is replayed later than its own timestamp says, the
-         * server's clock must be slow. Remember by how much, so that we can
-         * correct the time of its next event. */
+        /* Estimate how far this server's clock is behind, to correct its next
+         * timestamp. For example, a message sent at time 10 but received at
+         * "time 7" reveals a lag of 3. */
         next[s].clock_lag_us = now_us - next[s].time_us;
         (void)traced_server_next(t);
         replay->order = sim_grow(replay->order, ++replay->position, &capacity,
@@ -121,9 +122,8 @@ static void merge_traces(struct replay *replay)
                             before.current_term != after.current_term};
         replay->passed[s]++;
         peek_next_event(&next[s], t);
-        /* Every trace ends with its server stopping. Leave trailing stops out
-         * of the event count, so that the replay does not end with all servers
-         * down. */
+        /* Extend the replay to this event, unless it is the server's final
+         * shutdown. Otherwise every replay would end with all servers down. */
         if (next[s].time_us != NEVER) {
             replay->event_count = replay->position;
         }

@@ -14,10 +14,8 @@
 
 enum { REPLAY_MAX_SERVERS = 9, REPLAY_MAX_IDS = 32, REPLAY_ERROR_BYTES = 512 };
 
-/* How far one server's recorded trace has been replayed.
- *
- * The same struct serves as a checkpoint, a saved point that the replay can
- * rewind to. A checkpoint also holds a copy of the server's Raft state. */
+/* A point in one server's recorded trace: either the point that the replay has
+ * reached, or a checkpoint that it can rewind to. */
 struct trace_position {
     size_t event; /* number of events replayed so far */
     /* What the server's clock showed at the last replayed event, in
@@ -28,9 +26,9 @@ struct trace_position {
     size_t part;
     size_t offset; /* The byte offset of the next record in its trace file. */
     size_t block_count;
-    /* The server's saved Raft state, if this position is one to rewind to. Each
-     * element is the id of one block of bytes. The bytes are in
-     * traced_server.images, which stores equal blocks only once. */
+    /* Only for checkpoints, which let the replay rewind: the server's Raft
+     * state, serialized and cut into blocks. This array lists the blocks in
+     * order, as keys into the table traced_server.images. */
     uint32_t *blocks;
 };
 

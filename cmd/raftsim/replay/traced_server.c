@@ -3,10 +3,8 @@
  * traced_server.c - replays one server's trace, by feeding the recorded inputs
  * to the Raft code.
  *
- * The server's state is saved at intervals, as a checkpoint. To go backward,
- * the replay restores an earlier checkpoint and runs forward. Successive
- * checkpoints hold mostly the same log, so they are split into blocks, and
- * equal blocks are stored once. */
+ * To go backward, it restores a saved copy of the server's state (a checkpoint)
+ * and runs forward from there. */
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
@@ -87,6 +85,9 @@ void traced_server_close(struct traced_server *t)
 
 /* ---- Checkpoints --------------------------------------------------------- */
 
+/* Saves the server's state, so that the replay can rewind to it. The state is
+ * cut into blocks, and equal blocks are stored once. That saves memory, because
+ * most of the log stays the same between checkpoints. */
 static void save_checkpoint(struct traced_server *t)
 {
     const size_t byte_count = raft_image_encode(t->core, true, NULL);
@@ -142,9 +143,9 @@ struct raft_status traced_server_status(const struct traced_server *t)
 
 size_t traced_server_peek(struct traced_server *t)
 {
-    /* Find the next record to replay. If the replayed server is down, it needs
-     * a record that holds its complete state. Every trace file begins with one,
-     * so try the next file. */
+    /* Each trace file holds a copy of the server's state, followed by its
+     * inputs. A stopped server has no valid state to apply inputs to, so skip
+     * ahead to the next file. */
     for (; t->at.part < t->part_count; t->at.part++, t->at.offset = 0) {
         const struct trace_buffer *part = &t->parts[t->at.part];
         const size_t used = trace_decode_record(part->bytes + t->at.offset,
@@ -167,7 +168,8 @@ static void step(struct traced_server *t)
     (void)raft_step(t->core, &t->record.in, &t->out);
     if (trace_state_checksum(t->core) != t->record.state) {
         /* The replay has diverged from the recorded run. Treat the server as
-         * down until the trace supplies a full copy of the server's state. */
+         * down until the next trace file, which begins with a correct copy of
+         * its state. */
         t->running = false;
         if (t->difference[0] == '\0') {
             snprintf(t->difference, REPLAY_ERROR_BYTES,

@@ -54,10 +54,9 @@ static bool is_vote(const struct raft_message *message)
            message->type == RAFT_REQUEST_VOTE_RESULT;
 }
 
-/* Returns true if the message travels between the candidate and a peer, in
- * either direction. With `others` false, the peer must be one of the election's
- * voters. With `others` true, it must be a server that the election leaves
- * out. */
+/* Returns true if the message is between the candidate and a server that the
+ * scenario lets vote, in either direction. If `others` is true, tests for the
+ * remaining servers instead. */
 static bool is_between_candidate_and_voter(const struct election *election,
                                            const struct raft_message *message,
                                            bool others)
@@ -146,11 +145,9 @@ static void exchange_heartbeats(struct player *player,
     }
 }
 
-/* Drops some of the candidate's messages in flight.
- *
- * With `votes_only`, drops its vote requests, so that it loses this election.
- * Otherwise drops its messages to and from servers that the scenario left out,
- * as `elect S1 votes=S2` leaves out S3. */
+/* With `votes_only`, drops the candidate's vote requests, so that it loses this
+ * election. Otherwise drops all messages between the candidate and the servers
+ * that the scenario does not let vote. */
 static void drop_messages(struct player *player,
                           const struct election *election, bool votes_only)
 {

@@ -43,11 +43,9 @@ static struct sim_torn_write torn_half(const struct sim_disk *disk)
     return torn;
 }
 
-/* Parses the optional argument of the scenario command `crash`, which says how
- * much of the server's data survives. docs/scenarios.md explains the forms.
- *
- * Plain `torn` sets *half, meaning that the last pending write stops halfway.
- * `torn=W,E,H` and `lost=N` store their numbers in *torn. */
+/* Parses the optional argument of the `crash` command into *torn, which says
+ * which disk writes survive the crash (see docs/scenarios.md). For the bare
+ * word `torn`, sets *half instead: half of the last write is lost. */
 static enum player_result parse_torn_write(struct player *player, bool *half,
                                            struct sim_torn_write *torn)
 {

@@ -32,9 +32,8 @@ static uint64_t campaign_count(const struct player *player, size_t server_index)
 {
     const struct raft_node *node = player->cluster->servers[server_index].node;
 
-    /* Count the server's attempts to get elected. Each election raises its term
-     * by one. A PreVote round does not, so those rounds (rule PV_1) are counted
-     * separately. */
+    /* Each election raises the term, but a PreVote round does not. So add the
+     * number of PreVote rounds (rule PV_1) to the term. */
     return player_term(player, server_index) +
            raft_node_rule_count(node, PV_1)->taken;
 }

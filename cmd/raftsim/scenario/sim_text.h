@@ -33,8 +33,8 @@ void sim_print_message(FILE *out, const struct raft_message *message);
 struct sim_put {
     uint64_t session; /* the client's session, or 0 for a write without one */
     uint64_t number;  /* 1 for the session's first write, and so on */
-    /* The data to write, as "KEY=VALUE", or NULL to open a client session
-     * instead. */
+    /* A client request either writes a key or opens a session. This is
+     * "KEY=VALUE" for a write, and NULL for opening a session. */
     const char *pair;
 };
 

@@ -159,8 +159,9 @@ void layout_draw_annotations(struct canvas *canvas,
     }
     if (verb == SCENARIO_SAY &&
         quiz_is_revealed_at(timeline->recording, timeline->position)) {
-        /* The user is now seeing a quiz solution. Also show the next event's
-         * commentary, which usually explains that solution. */
+        /* A quiz solution is on screen. The scenario's author usually explains
+         * it in the `say` lines after the next command, so extend the displayed
+         * range to include them. */
         end++;
     }
     for (size_t i = timeline->first_lines[timeline->position];
@@ -286,9 +287,9 @@ static void find_links(const struct cluster_state *now, bool cut,
     }
 }
 
-/* Draws a list of faulty network links, each written as SENDERS>RECEIVERS. If
- * `cut` is true, lists the links that lose messages. Otherwise lists those that
- * delay messages until the scenario releases them. */
+/* Lists faulty network links on the screen. For example, "S1>S2,S3" means the
+ * links from S1 to S2 and S3. `cut` selects the links that lose messages (true)
+ * or those that delay them (false). */
 static void put_links(struct canvas *canvas, const struct cluster_state *now,
                       bool cut)
 {

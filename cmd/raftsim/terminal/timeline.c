@@ -45,9 +45,9 @@ static void set_position(struct timeline *timeline, size_t position,
     timeline->violated = timeline->core_aborted = false;
     if (position > 0 && position <= recording->event_count) {
         timeline->part = recording->events[position - 1];
-        /* When the user lets the simulation run on, the new effects are added
-         * to the scenario's last command. Show only those, and skip the ones
-         * that the user has already seen. */
+        /* Skip the messages and state changes that the user has already seen.
+         * There are some if the user has extended the scenario's final `run`
+         * command by more ticks. */
         if (already_shown > timeline->part.first) {
             timeline->part.count -= already_shown - timeline->part.first;
             timeline->part.first = already_shown;
@@ -71,9 +71,9 @@ static bool is_event(enum scenario_verb verb)
            verb != SCENARIO_OPTIONS && verb != SCENARIO_GIVEN;
 }
 
-/* Lists the commands that the user can step to, in timeline->first_lines.
- * Commands that only show text or set up the cluster are left out. `line` is
- * the first index in scenario->events to examine. */
+/* Gives each scenario command a position that the user can step to, except for
+ * text and setup commands. Starts at scenario->events[line], and appends each
+ * command's index to timeline->first_lines. */
 static void find_positions(struct timeline *timeline, size_t line)
 {
     const struct scenario *scenario = timeline->scenario;

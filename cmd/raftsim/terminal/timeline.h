@@ -22,9 +22,9 @@ struct timeline {
     /* The number of the last event that was played. It is less than event_count
      * if a failure ended the scenario early. */
     size_t last_position;
-    /* For each step that the user can move to, the index of its command in
-     * scenario->events. The two numberings differ because captions and setup
-     * commands are not steps. */
+    /* When the user is at position p, the current command is
+     * scenario->events[first_lines[p]]. Commentary and setup commands have no
+     * position, so they are not listed. */
     size_t *first_lines;
     /* The number of earlier events that are not loaded into this timeline. It
      * is added to the event number that the user sees. It is 0 except when
@@ -46,13 +46,13 @@ struct timeline {
     struct cluster_state before;
     struct cluster_state now;
     struct event_summary event_summary;
-    /* The effects to display for the current scenario command, such as messages
-     * sent. After a call of timeline_advance(), this holds only the effects of
-     * that call. */
+    /* What to display of the current command's effects, such as messages sent.
+     * Normally that is all of them. If timeline_advance() has just added ticks
+     * to the command, it covers only the new ticks. */
     struct recording_event part;
-    /* The first `kept_blocks` allocations in recording->arena hold the recorded
-     * run. The rest hold temporary display data, and are freed whenever the
-     * user moves to another event. */
+    /* How many allocations in recording->arena to keep when the user moves to
+     * another event. Later allocations hold only temporary display data, and
+     * are freed. */
     size_t kept_blocks;
 };
 
@@ -72,11 +72,9 @@ void timeline_close(struct timeline *timeline);
  * timeline->last_position. */
 void timeline_seek(struct timeline *timeline, size_t position);
 
-/* Call this after scenario_extend() has made the scenario longer. Plays the new
- * part, and goes to the end.
- *
- * `ticks` is the value that scenario_extend() reported: how much longer the old
- * final `run` command now lasts. */
+/* Plays whatever scenario_extend() has just added to the scenario, and goes to
+ * the end. Pass the `ticks` that it reported. For example, changing a final
+ * `run 5` to `run 8` gives 3. */
 void timeline_extend(struct timeline *timeline, uint64_t ticks);
 
 /* Runs the cluster for `ticks` more ticks after the end of the scenario.
@@ -105,10 +103,9 @@ char *timeline_event_text(const struct timeline *timeline, size_t position,
 const char *timeline_title(const struct timeline *timeline);
 const char *timeline_mark(const struct timeline *timeline);
 
-/* Returns the length in bytes of the scenario's text up to and including the
- * current command and its captions. A command that failed is left out.
- *
- * When the user types a new command, it replaces the rest of the text. */
+/* Returns how many bytes of the scenario's text to keep if the user inserts a
+ * command here. That includes the current command and its commentary, unless
+ * that command failed and would block the new one. */
 size_t timeline_source_length(const struct timeline *timeline);
 
 /* Returns true if a section heading (a `mark` line) follows event number

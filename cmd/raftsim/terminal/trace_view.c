@@ -38,9 +38,9 @@ static struct raft_message renumbered(struct replay *replay,
     return copy;
 }
 
-/* Translates the last replayed event of a raftd server's trace into a simulator
- * command, which the UI knows how to display. For example, receiving a message
- * becomes `deliver`. */
+/* Returns the simulator command that best describes a real server's last
+ * replayed event, such as `deliver` for a received message. This lets raftsim
+ * display a trace as if it were a scenario. */
 static enum scenario_verb verb_of(const struct traced_server *server)
 {
     static const enum scenario_verb verbs[] = {
@@ -127,9 +127,9 @@ static struct cluster_state capture_cluster(struct replay *replay,
     return cluster_state;
 }
 
-/* Stores in `timeline` how a server handled one input from its trace. That
- * includes the received message, the evaluated Raft rules and the sent
- * messages. */
+/* Fills in `timeline` so that the UI can show one step of a replayed server.
+ * The step consists of any message received, the Raft rules checked, and the
+ * messages sent. */
 static void summarize_step(struct replay *replay,
                            const struct traced_server *server,
                            struct timeline *timeline)
@@ -161,6 +161,8 @@ static void summarize_step(struct replay *replay,
     }
     timeline->part = all;
     timeline->event_summary = event_summary_create(recording, &all);
+    /* Show only the messages that the server sent in this step, not all
+     * messages in flight. */
     now->messages = arena_calloc(&recording->arena, out->message_count,
                                  sizeof(*now->messages));
     while (now->message_count < out->message_count) {

@@ -3,18 +3,15 @@
  * trace_view.h - lets the terminal UI display traces. A trace records every
  * input to a real server's Raft code, such as messages and ticks.
  *
- * The UI shows one input at a time, with the messages that the server sent in
- * response. It shows no other messages in flight.
- *
- * The servers are named S1, S2, ... in the order of their trace directories.
- * Members without a trace come last.
- *
  * These functions are not thread-safe. */
 #ifndef RAFTSIM_TERMINAL_TRACE_VIEW_H
 #define RAFTSIM_TERMINAL_TRACE_VIEW_H
 
 #include "cmd/raftsim/replay/replay.h"
 #include "cmd/raftsim/terminal/timeline.h"
+
+/* The UI calls the server of the first trace S1, that of the second S2, and so
+ * on. Cluster members without a trace get the numbers after those. */
 
 /* Moves the replay to event number `position`, and fills in *timeline with what
  * the UI needs to draw that event. Zero *timeline before the first call, and

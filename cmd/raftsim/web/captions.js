@@ -39,8 +39,9 @@ function linkText(link) {
   return `from ${serversText(from)} to ${serversText(to)}`;
 }
 
-// Describes in English which messages a scenario command acts on, such as "one heartbeat from S1 to
-// S2". Pass true as `takesOne` for a command that normally takes only the oldest message on a link.
+// Describes in English which messages a scenario command acts on. `takesOne` is true for commands
+// that default to a single message. The text is then "one heartbeat from S1 to S2" rather than "the
+// heartbeats ...".
 function messagesText([link, ...options], takesOne) {
   const name = MESSAGE_NAMES[options.find((word) => Object.hasOwn(MESSAGE_NAMES, word))] || 'message';
   const count = options.find((word) => /^\d+$/.test(word));

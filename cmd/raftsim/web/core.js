@@ -71,20 +71,17 @@ class Simulator {
     return seen;
   }
 
-  // Returns the cluster's state after event number `position` of the scenario. Only the last
-  // `entries` entries of each log are included.
-  //
-  // An `entries` of 0 requests a full dump. The dump has whole logs, and also describes the
-  // scenario itself: its title, line numbers and quiz questions.
+  // Returns the cluster's state after event number `position`, with the last `entries` entries of
+  // each log. If `entries` is 0, returns whole logs, plus the scenario's title, line numbers and
+  // quiz questions.
   look(position, entries = LATEST) {
     return this.read('look', position, entries);
   }
 
-  // Advances simulated time by one tick, and returns the new cluster state.
-  //
-  // `text` is the scenario, updated to include the new tick. We note it as already played, so that
-  // a later play(text) need not simulate it again from the start.
+  // Simulates one more tick, and returns the new cluster state. The caller adds that tick to the
+  // scenario's source, and passes the result as `text`.
   goOn(text) {
+    // Remember which scenario is loaded, so that play() does not simulate it again.
     this.text = text;
     return this.read('go_on', 1, LATEST);
   }

@@ -45,14 +45,12 @@ function labOf(sites) {
     sites.some(({path, name}) => new RegExp(`^- ${path}:.* ${name}\\(`, 'm').test(lab))));
 }
 
-// Parses one item of the file rules.txt, and returns the Raft rule that it names.
-//
-// An item such as "Fig2:ALL.2=fig4-states/2" names a rule, and a scenario that demonstrates it. The
-// optional "/2" selects the second event of the scenario at which the rule applies.
+// Parses one item of rules.txt, and returns the Raft rule that it names. The format is
+// RULE=SCENARIO/N: the rule is demonstrated by its Nth use in that scenario. N defaults to 1.
 function readRule(word, says, functions) {
   const [name, story, nth = 1] = word.split(/[=/]/);
-  // A "-" after the rule's name, as in "Fig2:RV.2-", makes the rule's scenario link jump to an
-  // event where the rule says no. For this rule, that is a refused vote.
+  // A trailing "-" asks for an example in which the rule's condition is false. For instance,
+  // "Fig2:RV.2-" demonstrates the voting rule with a refused vote.
   const place = name.replace('-', ''), sites = sitesOf(place, functions);
   const [, text] = says.get(place), tag = place.replace(/.*:/, '').replace('.', '_').toUpperCase();
   const rule = {place, tag, story, nth, isTaken: place === name, says: text, sites, lab: labOf(sites),
@@ -110,8 +108,8 @@ function showRule(rule) {
   byId('rule').querySelector('mark')?.scrollIntoView({block: 'nearest'});
 }
 
-// Opens the scenario that demonstrates a Raft rule, and goes to the event at which the
-// rule applies. Then highlights the rule in the "Why?" list for that event.
+// Opens the scenario that demonstrates a Raft rule, and goes to the event at which the rule
+// applies. Then highlights the rule in the panel that lists the rules behind that event.
 function playRule({place, isTaken, story, nth}) {
   byId('rule').close();
   openStory(story);

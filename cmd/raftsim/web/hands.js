@@ -70,9 +70,8 @@ function touch(id, key = hand.tool) {
   happen(tools[key][2](id));
 }
 
-// Drops or delivers a message that the user clicked. While messages are delivered automatically,
-// every click drops. In manual mode, the message is delivered unless `isLost` is true, as it is for
-// a Shift-click.
+// Handles a click on a message in flight. Drops the message on a Shift-click (`isLost`), or if the
+// network is delivering messages automatically. Otherwise delivers it.
 const hit = ({words}, isLost) => happen(`${isLost || delayHere() ? 'drop' : 'deliver'} ${words}`);
 
 const buttons = (list) => Object.entries(list).map(([key, [name, line]]) =>

@@ -98,9 +98,9 @@ if (brought) history.replaceState(null, '', location.hash.split('&').slice(0, 2)
 function recall(members) {
   try {
     const {events, client, ...all} = JSON.parse(decodeURIComponent(brought));
-    // The saved state comes from the URL, and can switch on "Write continuously". A malicious link
-    // could use that to write to the cluster. So accept the state only if it has a real member's
-    // id, which outsiders cannot know.
+    // This URL carries page settings, and a forged one could switch on "Write continuously". Accept
+    // the settings only if they include the id of a real cluster member, which an outsider cannot
+    // know.
     if (members.some(({id}) => id === all.servers[0].key)) {
       Object.assign(lab, all, {events: new Map(events), client: client && setTimeout(goOnWriting)});
     }
@@ -115,15 +115,13 @@ const newestFirst = () => [...lab.events.values()].reverse().sort(([a], [b]) => 
 
 /* ---- Past states --------------------------------------------------------- */
 
-// A newly elected leader can briefly overlap with the old one, which has yet to step down. If that
-// happened between two polls, this function reconstructs the moment for the page's history.
-//
-// Returns a list that holds that moment as [time, state of all servers], or an empty list.
+// The page polls the servers, so it can miss a brief moment with two leaders. Reconstructs that
+// moment from the servers' timestamped events. Returns [[time, servers]], or [] if none was missed.
 function missedState() {
   const timeOf = (server, what) => (server?.events.findLast(([, said]) => said.includes(what))?.[0] || 0) / 1000;
   const won = timeOf(newestLeader(), ' leads term '), goneAt = (server) => timeOf(server, ' steps down');
-  // Find a former leader that stepped down only after the newest leader had won. A server that
-  // still leads has the field `peers`, and is skipped.
+  // Find a former leader that overlapped with the newest one: it stepped down after that leader's
+  // election. Skip servers that still lead (only they have `peers`).
   const late = lab.servers.find((server) => won && !server.peers && goneAt(server) > won);
   if (!late || lab.film.some(([time, servers]) => time > won && leadersOf(servers).length > 1)) return [];
   const old = lab.film.map(([, servers]) => servers.find(({key, peers}) => key === late.key && peers)).findLast(Boolean);
@@ -271,8 +269,8 @@ async function write({key, name, disk_ms}) {
   else if (status === 307 || type === 'opaqueredirect') lab.said = `${name} is not the leader, so it redirects the client to the leader.`;
   else if (status === 503) lab.said = `${name} rejected x=${value}, so the write did not take effect.`;
   else lab.said = `${name} did not confirm the write: x=${value} may be committed later, or never.`;
-  // Record the outcome for the tutorial (labGoals). One of its tasks is to commit a write, crash
-  // three servers, and see that the write survives. `crashes` counts those crashes.
+  // Remember a committed write for the tutorial, which asks the user to see it survive three
+  // crashes. Each new write restarts the count of crashes.
   if (ok) lab.done.written = {says: `x=${value}`, crashes: 0};
   lab.done.slow ||= ok && disk_ms > 0;
   lab.done.stuck ||= !ok && lab.servers.filter(isStopped).length > lab.servers.length / 2;
@@ -326,8 +324,8 @@ const labActions = [
 const labGoals = [
   ['Get two leaders at once', 'Choose “Isolate” and click the leader. The other servers elect a new leader, while the isolated one still believes that it leads. If the old leader steps down before the new one is elected, press “Heal everything” and try again.',
     'The old and the new leader are in different terms. That is safe, because the old leader cannot reach a majority, and so cannot commit anything. After one election timeout without replies from a majority, it steps down (CheckQuorum).',
-    // Tests whether this tutorial goal is reached, by searching the recorded cluster states
-    // (`film`) for one with two leaders. Returns that state, so that the user can view it again.
+    // The goal "Get two leaders at once" is reached if the cluster's history has a moment with two
+    // leaders. Return that moment, so that the user can view it again.
     () => lab.film.find(([, servers]) => leadersOf(servers).length > 1)],
   ['Lose an uncommitted write', 'Press “Write continuously”, then isolate the leader. Once there is a new leader, press “Heal everything”.',
     'A write that reached only the isolated leader was never committed, and its client never got a confirmation. The new leader can therefore safely overwrite it.',
@@ -346,8 +344,8 @@ const labGoals = [
     () => lab.done.slow],
 ];
 
-// Draws the tutorial's goals. The first goal, having two leaders at once, holds only
-// briefly. Once it is reached, a button lets the user view that moment again.
+// Draws the tutorial's goals. The first goal is to get two leaders at once. That situation passes
+// quickly, so a button lets the user view it again.
 function drawLabGoals(done) {
   const list = drawGoals(labGoals, (_, i) => done[i]);
   const goBack = () => { show(lab.done[labGoals[0][0]]); scrollTo(0, 0); };
@@ -361,9 +359,9 @@ function wordOf([term, mark, command]) {
   // A simulated log can hold only writes of the form KEY=VALUE. Append "=" to any other
   // command, such as "delete x", so that its text still appears in the log.
   const pair = command.includes('=') ? command : `${command}=`;
-  // raftd reports a long value cut short, with a note such as "... (900 bytes)" at the end. The
-  // note itself makes the value too long for the simulator, which would cut it again. So drop 20
-  // more characters to make room.
+  // raftd abbreviates a long value, and ends it with a note such as "... (900 bytes)". Remove the
+  // 20 characters before that note, so that the simulator can display the value without cutting off
+  // the note.
   const says = {n: 'no-op', c: 'members'}[mark] || (command && pair.replace(/(?:\\x..|[^\\]){20}(?=\.\.\. \(\d+ bytes\)$)/, '')
     .replace(/[ ,;]/g, (c) => `\\x${c.charCodeAt(0).toString(16)}`));
   return says ? `${term}:${says}` : term;
@@ -398,8 +396,8 @@ const drawButtons = (list) => list.map(([key, name, act, pressed]) => element('b
   renderLab();
 }}, name));
 
-// Returns the up-to-date state of the server that is drawn at position `id` (from 1). The drawing
-// itself may show an earlier moment. A server that has since left the cluster is returned as drawn.
+// Returns the current state of the server shown as number `id` (from 1), even while the user is
+// viewing the past. If that server has left the cluster, returns its old state.
 function serverNow(id) {
   const shown = shownServers()[id - 1];
   return lab.servers.find(({key}) => key === shown.key) || shown;
@@ -426,8 +424,8 @@ function drawMoment([time, servers]) {
 
 function renderLab() {
   const {servers, tool, past} = lab, own = servers.find(({http}) => http?.endsWith(`:${location.port}`));
-  // True if the server that hosts this page is cut off or in an old term. Its view of the cluster
-  // is then misleading, so we leave the panel "What this server is waiting for" empty.
+  // True if the server that hosts this page has a cut link to a peer, or has missed the latest
+  // election. Its diagnosis of the cluster would be misleading, so we hide it.
   const isAlone = own?.cut.length > 0 || own?.term < newestLeader()?.term;
   drawMoment(past || [Infinity, servers]);
   drawPast();
