@@ -97,11 +97,9 @@ struct kv_operation {
     uint64_t session;
 };
 
-/* Zeroes the fields that this type of operation does not use. For example, a
- * KV_DELETE gets an empty value.
- *
- * Do not call this to create or end a session. It would erase the value that
- * holds a new session's settings. */
+/* Zeroes the fields that the operation's type does not use, such as the value
+ * of a KV_DELETE. Pass only operations on keys: a KV_SESSION_CREATE would
+ * wrongly lose its value. */
 void kv_operation_trim(struct kv_operation *operation);
 
 struct kv_command {

@@ -116,9 +116,10 @@ void kv_mutate_remove_keys(struct kv *kv, const struct kv_range *range)
     if (!range->is_prefix) {
         kv_mutate_unlock(kv, pair->session, range);
     } else if (held_count > 0) {
-        /* Clients had locked some of the deleted keys, and their sessions still
-         * list those locks. We do not know which sessions, because we never
-         * read the keys. So have kv_apply_step() check every session. */
+        /* Some deleted keys were locked, and each client session keeps a list
+         * of its locks. Finding the holders would mean visiting every deleted
+         * key. Instead, have kv_apply_step() remove these keys from every
+         * session's list. */
         kv_internal_range(KV_INTERNAL_SESSION, 0, &sessions);
         kv->rest.is_left = true;
         kv->rest.pairs = kv_span_of(kv->rest.before.root, &sessions.range);

@@ -32,9 +32,8 @@ struct kv_item {
 struct kv_pair {
     raft_index create_index; /* log index of the entry that created the key */
 
-    /* lock_index, session and flags are always 0 in a store that has seen only
-     * version 1 commands. That oldest format cannot lock a key or attach flags
-     * to it. */
+    /* lock_index, session and flags stay 0 while all commands use the oldest
+     * encoding, format version 1. That format has no locks or flags. */
 
     /* How many times the key has been locked, by any session. Despite its name,
      * this is not a log index. */
@@ -75,8 +74,8 @@ enum kv_order {
     KV_SAME = 0,
     /* The pair's key extends the search key, as "abc" extends "ab". */
     KV_HAS_PREFIX = 1,
-    /* The pair's key is greater than the search key and does not extend it, as
-     * with "b" and "ab". */
+    /* The pair's key sorts after the search key and does not start with it.
+     * Example: the pair's key is "b" and the search key is "ab". */
     KV_AFTER = 2
 };
 

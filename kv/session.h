@@ -29,25 +29,23 @@ struct kv_session {
     /* A free-form description of the session, for clients to read. */
     const uint8_t *about;
     size_t about_bytes;
-    /* NULL for a real client's session.
-     *
-     * When a session ends, nobody may lock its keys for a while
-     * (lock_delay_ms). The leader times that wait with a dummy session. In a
-     * dummy, this field lists the blocked keys, each followed by a NUL. */
+    /* The keys that nobody may lock until this session expires, each followed
+     * by a NUL. Only the leader's own dummy sessions block keys (see
+     * KV_DELAY_TEXT). In a client's session, this is NULL. */
     const char *delayed;
 };
 
-/* After a session ends, its keys cannot be locked for a period called the
- * lock-delay. The leader creates a dummy session that expires when this period
- * is over (docs/storage.md). A dummy's description starts with this text.
- *
- * The text looks like JSON without its closing brace. Do not fix that: existing
- * data files contain these exact bytes. */
+/* A dummy session is a timer that the leader creates. Until it expires, the
+ * leader refuses to lock the keys that it lists. See "The lock-delay after a
+ * session ends" in docs/storage.md. */
+
+/* The text that starts a dummy session's description. Do not add the missing
+ * closing brace: existing data files contain these exact bytes. */
 #define KV_DELAY_TEXT "{\"Name\":\"lock-delay\""
 
-/* Encodes a session's fixed-size settings, such as its time to live. To build
- * the value for a KV_SESSION_CREATE operation, append the free-form description
- * (session->about) to these bytes. */
+/* Writes a client session's fixed-size settings, such as its time to live, to
+ * `bytes`. The value of a KV_SESSION_CREATE operation must be these bytes
+ * followed by session->about. */
 void kv_session_encode(const struct kv_session *session,
                        uint8_t bytes[KV_SESSION_BYTES]);
 
@@ -69,8 +67,8 @@ enum { KV_SESSION_KEY_BYTES = 2 + 8 };
  * session id. No client key can collide with it, because client keys contain no
  * NUL. */
 enum kv_internal_kind {
-    /* Records that a session holds a lock. The record's name ends with the key
-     * that is locked, and its value is empty. */
+    /* A hidden key that exists while a client session holds a lock. It ends
+     * with the name of the locked key, and has an empty value. */
     KV_INTERNAL_LOCK = 'h',
     /* An internal record that holds the sequence number and outcome of a
      * client's latest write, to detect retries (section 8). For its layout, see
@@ -88,9 +86,9 @@ struct kv_internal_range {
     struct kv_range range;
 };
 
-/* Sets *range so that it selects one kind of internal record in the store, such
- * as the locks that a session holds. It covers the session `id`, or all
- * sessions if `id` is 0. */
+/* Client sessions and their locks are stored under hidden keys. Sets *range to
+ * select the hidden keys of one `kind` for session `id`, or for all sessions if
+ * `id` is 0. */
 void kv_internal_range(enum kv_internal_kind kind, uint64_t id,
                        struct kv_internal_range *range);
 

@@ -76,11 +76,9 @@ static bool put_pair(void *context, const struct kv_pair *pair)
 {
     struct writer *w = context;
     const raft_index moved_to = w->snapshot->moved_to;
-    /* In a snapshot for disaster recovery, every key that a client stored
-     * counts as changed, because recent writes may have been lost.
-     *
-     * Session records keep their own index. It says when a client's last write
-     * was applied, and a retry of that write must get the same answer. */
+    /* Disaster recovery can undo writes that clients have seen. So a recovery
+     * snapshot says that every client key last changed at the new log index
+     * `moved_to`. That makes clients read their keys again. */
     const bool is_moved =
         moved_to != 0 && !kv_is_internal_key(pair->bytes, pair->key_bytes);
     uint8_t header[SNAPSHOT_PAIR_BYTES + SNAPSHOT_PAIR_V2_EXTRA_BYTES];
@@ -88,6 +86,9 @@ static bool put_pair(void *context, const struct kv_pair *pair)
     put_u16(header, pair->key_bytes);
     header[2] = pair->tag;
     put_u32(header + 3, pair->value_bytes);
+    /* Internal keys always keep their changed_index. A client session stores
+     * the log index of its last write there, and a retry of that write must get
+     * the same answer. */
     put_u64(header + 7, is_moved ? moved_to : pair->changed_index);
     put_u64(header + 15, pair->create_index);
     put_u64(header + 23, pair->lock_index);

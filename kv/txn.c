@@ -33,13 +33,9 @@ void kv_txn_free(struct kv_txn *txn)
     }
 }
 
-/* When a transaction deletes a key prefix, the sessions that had locked those
- * keys still list the locks. Each call cleans up after one key, because
- * handling millions at once would delay heartbeats.
- *
- * Nobody can notice the leftover locks. A transaction's operations never read a
- * session's list, and clients see the old data until the cleanup is
- * complete. */
+/* Releases the lock, if any, on the next key that a transaction has deleted by
+ * prefix. Handles only one key, because handling millions in one call would
+ * delay heartbeats. */
 bool kv_txn_release_next_lock(struct kv *kv)
 {
     struct kv_deleted_tree *const tree =
@@ -90,6 +86,9 @@ static enum kv_result execute_operation(struct kv *kv,
         sums.pair_bytes + sums.pair_count * KV_TXN_PAIR_BYTES;
 
     if (op->type == KV_DELETE_TREE && sums.held_count > 0) {
+        /* Release the deleted keys' locks later. Nobody can notice the delay.
+         * Transactions never read a session's list of locks, and clients keep
+         * reading the old store until all the locks are released. */
         kv->deleted_trees[kv->deleted_tree_count++] =
             (struct kv_deleted_tree){kv_tree_retain(kv->root), span};
     }
@@ -156,14 +155,13 @@ enum kv_result kv_txn_apply(struct kv *kv, struct kv_command_reader reader)
         kv_txn_drop_deleted_trees(kv);
     }
     kv->rest.is_left = kv->deleted_tree_count > 0;
-    /* The transaction has put the pairs that it deleted or replaced on the
-     * garbage list, kv->gone. A rollback revives those pairs, so take them off
-     * again. Otherwise a later write could add one a second time, and corrupt
-     * the list. */
+    /* On rollback, remove everything that this transaction added to the garbage
+     * list, kv->gone. Otherwise a later write could add a restored pair to the
+     * list a second time, which would corrupt the list. */
     while (!holds && kv->gone != gone_before) {
-        /* Take one item off the garbage list, and free it only if nothing else
-         * refers to it. The original data is safe, because the tree `before`
-         * still refers to it. */
+        /* Pop one item from the list of items waiting to be freed. This cannot
+         * free data that the rollback must restore: we still hold a reference
+         * to the tree from before the transaction. */
         kv->gone = kv_tree_free(kv->gone, 1);
     }
     kv_tree_release_later(holds ? before : kv->root, &kv->gone);

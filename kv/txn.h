@@ -18,11 +18,9 @@ enum { KV_TXN_READ_BYTES = 8 << 20, KV_TXN_PAIR_BYTES = 200 };
 
 struct kv_txn_result {
     enum kv_result result;
-    /* A counted reference that keeps the operation's result in memory, or NULL
-     * if the key does not exist. Read the result with kv_txn_each().
-     *
-     * This is one key-value pair, except in a read by prefix. That read holds
-     * the whole tree, to avoid copying the matching pairs. */
+    /* A counted reference to the operation's key-value pair, or NULL if the key
+     * is missing. A read by prefix references the whole tree instead, to avoid
+     * copying. Read either kind with kv_txn_each(). */
     struct kv_item *held;
     /* For a read by prefix, the positions of the matching keys in sorted
      * order. */
@@ -42,11 +40,12 @@ struct kv_txn {
 };
 
 /* Registers *txn to receive a transaction's results when its log entry is
- * applied. *txn must stay valid until kv_txn_end().
- *
- * Before the call, zero *txn. Then put the same unique nonzero id in
- * txn->ticket and in the transaction's command. */
-void kv_txn_begin(struct kv *kv, struct kv_txn *txn);
+ * applied. *txn must stay valid until kv_txn_end(). */
+void kv_txn_begin(struct kv *kv,
+                  /* *txn must be all zeros except for txn->ticket. The ticket
+                   * must be a unique nonzero id, equal to the one in the
+                   * transaction's command. */
+                  struct kv_txn *txn);
 
 /* Undoes kv_txn_begin(), so that `txn` no longer waits for results. Any results
  * that it has received stay valid until kv_txn_free(). */
@@ -62,7 +61,8 @@ void kv_txn_read(struct kv *kv, const struct kv_command *command,
 void kv_txn_each(const struct kv_txn_result *result, kv_visitor *each,
                  void *context);
 
-/* Releases the pairs that the results refer to. Does not free `txn` itself. */
+/* Releases the keys and values that the transaction's operations returned in
+ * txn->results. Does not free `txn` itself. */
 void kv_txn_free(struct kv_txn *txn);
 
 #endif

@@ -37,15 +37,14 @@ function readLesson() {
   const paragraphs = [];
   let followsMark = false;
   for (const [at, verb, text] of whole.told) {
-    // The captions come from the scenario's `say` lines. A lesson's author puts a `mark` line
-    // before each important caption, to make playback pause there.
+    // In a lesson's script, the line `say TEXT` shows a caption. A line that starts with `mark`
+    // makes playback pause at the next caption.
     if (verb === 'mark') {
       followsMark = true;
     } else if (paragraphs.at(-1)?.at === at) {
       paragraphs.at(-1).text += ` ${text}`;
     } else {
-      // This is the first `say` line after its scenario command, so it starts a new caption. The
-      // variable `at` holds the command's number.
+      // Start a new caption, to be shown at command number `at` of the scenario.
       paragraphs.push({at, text, pauses: followsMark});
       followsMark = false;
     }
@@ -160,8 +159,8 @@ function labelOf(step) {
   return showsDamage() ? 'Damage: ' : 'Outcome: ';
 }
 
-// Returns the caption for the current step of the lesson, and the Raft rules involved in that step.
-// Returns undefined in the middle of a step.
+// Returns the lesson's caption for the current event, and the Raft rules evaluated since the
+// previous caption. Returns undefined if the event has no caption.
 function lessonNews() {
   const step = lessonStepAt(view.position);
   if (!step) return undefined;

@@ -192,8 +192,8 @@ async function openPart(name) {
   }
   if (name !== 'play' && simulator) pause();
   if (part !== 'embed') part = name === 'play' ? '' : name;
-  // Put the selected tab in the URL. If this call has just started the simulator (`isNew`), that
-  // startup has already scheduled the URL update.
+  // Put the selected tab in the URL. Skip this on the simulator's first use, because
+  // startPlayground() schedules its own URL update.
   if (simulator && !isNew) showLink();
 }
 

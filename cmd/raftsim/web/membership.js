@@ -67,9 +67,8 @@ function referenceServers(servers) {
 // '' if there has been no membership change.
 function configNameOf({config, voters}, servers) {
   if (config || !voters) return config;
-  // The simulator can tell C_old from C_new only once it has seen a server use C_old,new. With a
-  // Raft rule disabled, it may have missed that. So find the C_old,new entry in the logs, and
-  // compare this server's voters with the entry's new voters.
+  // The simulator has not named this configuration. It starts naming them once it sees a server in
+  // C_old,new, but it can miss a very brief transition. So search the logs for a C_old,new entry.
   const joint = servers.flatMap(({log}) => log.slice(-LATEST)).find((entry) => entry[3]?.newVoters);
   if (!joint) return '';
   return voters === joint[3].newVoters ? 'C_new' : 'C_old';
@@ -111,9 +110,9 @@ function tallyOf({role, votes, peers, log}) {
 function majoritiesOf(servers) {
   return referenceServers(servers).filter(({learners}) => learners || isInTransition(servers)).map((server) => {
     const {id, role, voters, newVoters, learners, log} = server;
-    // Show no name while new servers are catching up. The voters have not changed yet, so they may
-    // still be called "C_new" after an earlier membership change. That would wrongly suggest that
-    // we are done.
+    // Leave the configuration unnamed while new servers catch up as learners. It could still be
+    // named "C_new" from the previous membership change, which would make the current change look
+    // finished.
     const name = learners && !newVoters ? '' : configNameOf(server, servers);
     return {id, role, name, voters, newVoters, learners, index: configIndexBefore({log}, log.length + 1), tally: tallyOf(server)};
   });

@@ -60,20 +60,20 @@ function drawnOf(messages) {
   });
 }
 
-// Computes the timing for an animation of messages between servers. A reply starts to move when its
-// request arrives.
-//
-// The argument lists what happened, in order: messages sent, delivered or lost, and role changes.
-// Its format is defined by put_ways() in web_view.c.
+// Schedules an animation. The argument lists message events and role changes in order (see
+// put_ways() in web_view.c). Returns {waves: the messages with their start and end times, turns:
+// the timed changes to servers}.
 function wavesOf(ways) {
-  // `left` maps a message's number to the time at which it left its sender. `waves` collects the
-  // messages to animate, and `turns` the changes to show in the servers.
+  // The map `left` holds each message's departure time, by message number. A delivery takes one
+  // unit of time.
   const left = new Map(), waves = [], turns = [];
   let now = 0;
   for (const [number, second, text, term] of ways) {
     if (number === 0 && term !== undefined) {
       turns.push({at: now, id: second, role: text, term, votes: text === 'candidate' ? 1 << (second - 1) : undefined});
     } else if (text === undefined) {
+      // A message was sent. It departs at the time of the latest delivery, so a reply starts to
+      // move when its request arrives.
       left.set(number, now);
     } else {
       const begins = left.get(number) || 0, message = messageOf(`w${number}`, text);

@@ -3,12 +3,17 @@
 
 let ring;
 const time = {isRunning: false, isFlow: false, isReplay: false, speed: 1, due: 0, timer: undefined};
-// What the page says about the current event, as set by readNews(). `now` is the headline, and
-// `before` is a smaller line about what led up to it. `place` is the event's slider position.
+// The narration of the current event.
+// - `now`: the main sentence on display
+// - `told`: the simulator's own account
+// - `before`: what led up to the event
+// - `rules`: the Raft rules evaluated
+// - `place`: the playback position
 const news = {now: '', told: '', before: '', rules: [], place: LAST};
-// BEAT_MS is the time between heartbeats at normal playback speed. An event such as a crash takes
-// no time, but needs some room on the playback slider. It gets as much room as EVENT ticks.
-const BEAT_MS = 2400, EVENT = 5;
+// The time between heartbeats at normal playback speed.
+const BEAT_MS = 2400,
+  // The width on the playback slider, in ticks, of an event that takes no time, such as a crash.
+  EVENT = 5;
 
 /* ---- Event descriptions -------------------------------------------------- */
 
@@ -34,8 +39,9 @@ function readNews(flows) {
   // The page's headline has room for only one or two sentences. Take the latest of the important
   // ones.
   const told = isPlain ? '' : important.splice(isFlow ? -1 : -2).join(' ');
-  // The headline is normally `told`, the simulator's account of what happened. A safety violation
-  // takes priority, and a plain description of the command is the fallback.
+  // Choose the main sentence that narrates this event. In order of preference, it is a safety
+  // violation, the effect of toggling a Raft rule, the simulator's account, or a description of the
+  // command.
   const now = harm?.[0] || (whole.differs?.event === view.position && whole.differs.text) || told || captionOf(seen);
   const place = placeOf(view.position, ticks || undefined), isNext = place > news.place;
   if (now === news.now && isNext) return;
@@ -83,8 +89,8 @@ function lookAtPlace(place) {
 // terms of the servers that are leaders at that moment.
 function termsLed() {
   const led = whole.led.map(([event, count, id, term]) => [placeOf(event, whole.flows[event] ? count : 0), id, term]);
-  // While a quiz question is unanswered, leave the moments after the current one empty. Showing who
-  // leads later could give away the answer.
+  // The result is drawn as a timeline of leaders. While a quiz question is unanswered, show no
+  // leaders beyond the current event, because they could give away the answer.
   const moments = Array.from({length: placeOf(whole.end)}, () => []), last = hidesEnd() ? placeOf(view.position) : moments.length;
   led.forEach(([from, id, term], i) => {
     const to = led.find(([, other], k) => k > i && other === id)?.[0] ?? last;
@@ -99,8 +105,8 @@ const told = (verb) => whole.told.filter(([, what]) => what === verb);
 // Returns the scenario's chapters, each as [event number, title]. A line `mark TITLE` in the
 // scenario starts a chapter.
 function chapters() {
-  // A guided lesson (lesson.js) has no chapter titles. Its chapters start at the steps where
-  // playback pauses.
+  // Chapters are the points in a scenario that PageUp and PageDown jump to. In a guided lesson,
+  // they are untitled and start wherever playback pauses.
   if (lessonHere()) return lessonHere().steps.filter(({pauses}) => pauses).map(({at}) => [at, '']);
   return told('mark').map(([position, , text]) => [position + 1, text]);
 }
@@ -127,8 +133,8 @@ function clusterHere() {
 function drawSaid() {
   const questions = withAnswers(whole), {position} = view;
   redraw('questions', [questions, position, whole.end], drawQuestions);
-  // True if the user has answered a quiz question whose solution is now on display. The explanation
-  // is usually the next event's caption, so we then show that caption early.
+  // True if the user has answered a quiz question, and the current event reveals the right answer.
+  // The next event's caption usually explains that answer, so we show that caption now too.
   const isTold = questions.some(({known, given}) => known === position && given);
   put(byId('said'), {text: told('say').filter(([at]) => at === position || (isTold && at === position + 1))
     .map(([, , text]) => text).join(' ')});
@@ -141,8 +147,8 @@ function drawTime() {
   byId('next').disabled = isAtEnd();
   byId('undo').disabled = former.length === 0;
   const slider = byId('position');
-  // Move the slider to the current position. Skip this while the simulation runs on past the end of
-  // the scenario, because the slider then simply stays at its right end.
+  // Move the slider to the current position. At the scenario's end, playback keeps appending ticks
+  // so that the cluster stays running. The slider can then just stay at its right end.
   if (!isAtEnd() || slider.value !== slider.max || !time.isRunning) {
     Object.assign(slider, {max: placeOf(whole.end), value: placeOf(view.position, ticks || undefined)});
   }
@@ -284,8 +290,8 @@ function run() {
     pause();
   } else {
     if (lessonHere() && isAtEnd()) look(0);
-    // The editor may hold an edit that we could not play, because it has an error. Playback can
-    // overwrite the editor's text, so save that edit for Undo.
+    // If the scenario in the editor has an error, we play the last valid version. Playback may
+    // append ticks to that version and copy it into the editor. So save the user's text for Undo.
     if (story !== played) former.push([story, view.position, ticks]);
     Object.assign(time, {isRunning: true, due: 0, isReplay: view.position < whole.end});
     goOnIn(0);

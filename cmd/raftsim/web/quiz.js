@@ -22,8 +22,8 @@ const hidesEnd = () => !isSpoiled && withAnswers(whole).some(isOpen);
 function reasonOf({asked, known, what}) {
   const [, id] = /^S(\d+)\.vote$/.exec(what) || [];
   const voteAt = (event) => simulator.look(event).servers[id - 1].vote;
-  // Normally, show the event at which the scenario checks the answer. For a question about a vote,
-  // show the event in which the vote was cast, because the server gives its reason there.
+  // Event number `known` normally reveals the answer to the quiz question. For a question about a
+  // vote, go back to the event in which the server voted, because that event shows why.
   let at = known;
   if (id && voteAt(asked) !== voteAt(known)) while (voteAt(at - 1) === voteAt(known)) at--;
   return at;

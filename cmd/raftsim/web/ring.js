@@ -13,8 +13,8 @@ const RING = {width: 600, height: 540, x: 229, y: 198, radius: 57};
 // style.css uses as classes, are replaced with clearer ones.
 const roleName = (role) => ({asking: 'PreVote', unheard: 'unreachable'}[role] || role);
 
-// Returns a server's two small labels. The upper one names the configuration that the server obeys
-// ("uses C_old"). The lower one says where it is a member ("in C_new"), or shows the progress of an
+// Returns the small labels to draw on a server. The upper one names its latest configuration ("uses
+// C_old"). The lower one shows which configurations include it ("in C_new"), or the progress of an
 // incoming snapshot.
 function badgesOf({uses, belongsTo, incomingSnapshot}) {
   const upper = {text: uses, y: -RING.radius - 2}, lower = {text: belongsTo, y: RING.radius + 4};
@@ -96,10 +96,8 @@ class Ring {
     // its fields.
     keep(client, cluster.client ? [cluster.client] : [], () => '', () => element('g', {}, element('line', {x1: 60, y1: 52}),
       element('text', {x: 4, y: 20}, 'client'), element('text', {x: 4, y: 42}), element('title')), (place, all) => this.drawClient(place, all));
-    // Each server is {id, name, role, term, timer, of, votes, voters}.
-    // - `timer` is the ticks left until its timeout, and `of` is the timeout's full length.
-    // - `voters` and `votes` are bit masks: the servers that may vote, and those that voted for it.
-    // Simulated servers also have `incomingSnapshot` and the fields from membershipOf().
+    // Draw the servers. Each has an id, a name, a role and a term. For the optional fields, see
+    // drawServer().
     keep(servers, cluster.servers, ({id}) => id, (server) => this.makeServer(server),
       (place, server) => this.drawServer(place, server));
     // Each message comes from messageOf() in messages.js. Its `key` identifies it across redraws.
@@ -123,7 +121,8 @@ class Ring {
   // Creates the drawing for messages going from server `a` to server `b`. It is a line from `a` to
   // the midpoint between them. The opposite direction gets the other half.
   makeLink(a, b) {
-    // A click calls cut(from, to), where `from` is the server nearer to the click.
+    // Clicking the line between two servers calls the `cut` callback, which blocks or unblocks
+    // messages from server `a` to server `b`.
     const press = this.cut ? pressed(['Enter', ' '], () => this.cut(a, b)) : {};
     return element('g', {class: this.cut ? 'way' : '', ...press}, element('line'), element('line', {class: 'reach'}));
   }
@@ -168,6 +167,8 @@ class Ring {
   // vote.
   drawServer(place, {id, name, role, term, votes = 0, voters = 0, newVoters = 0, ...server}) {
     const {x, y} = this.places.get(id), [, , timer, nameText, roleText, termText, dots, badges] = place.children;
+    // `voters` and `newVoters` are bit masks of the servers that may vote. `votes` is a bit mask of
+    // those that voted for this server.
     const asked = role === 'candidate' || role === 'leader'
       ? this.cluster.servers.filter((other) => has(voters | newVoters, other.id)) : [];
     const isOut = server.isMember === false, labels = badgesOf(server);
@@ -182,6 +183,8 @@ class Ring {
       element('rect', {class: 'bar', y: -12, height: 24, rx: 5}), element('text', {y: 6})), (badge, label) => this.drawBadge(badge, label));
     put(termText, {text: term === undefined ? '' : `term ${term}`});
     timer.style.display = server.timer === undefined || role === 'down' ? 'none' : '';
+    // Draw the timeout as an arc. `server.timer` is the number of ticks left, and `server.of` is
+    // the timeout's full length.
     put(timer, {'stroke-dasharray': `${(Math.min(1, server.timer / server.of) || 0).toFixed(4)} 2`});
     keep(dots, asked, (voter) => voter.id, () => element('circle', {r: 4, cy: 42}), (dot, voter) =>
       put(dot, {class: has(votes, voter.id) ? 'yes' : '', cx: Math.min(11.5, 58 / asked.length) * (asked.indexOf(voter) - (asked.length - 1) / 2)}));

@@ -28,13 +28,9 @@ let ticks = 0;
 // arguments for change().
 const former = [];
 
-// Finds the scenario commands that playback treats specially. Returns two arrays, indexed by
-// command number.
-//
-// `checks` marks the commands that only check the cluster's state, such as `expect`.
-//
-// `flows` describes the commands during which time flows, such as `run 10 delay=2`. It holds
-// {line, ticks, delay} for those, and null for the others.
+// Classifies the scenario's commands. checks[i] is true if command i only checks the state, like
+// `expect`. flows[i] is {line, ticks, delay} if command i is like `run 10 delay=2`, and otherwise
+// null.
 function readEvents(text, {lines}) {
   const source = text.split('\n'), events = lines.map((line) => (source[line - 1] || '').trim());
   return {checks: events.map((event) => /^(with(out)?: *)?(expect|violates)/i.test(event)), flows: events.map((event, i) => {
@@ -156,8 +152,8 @@ function goOn() {
   }
 }
 
-// Returns true if playback should skip this event. An event with a caption is never skipped.
-// Without one, checks such as `expect` are skipped, and in a guided lesson so is everything else.
+// Returns true if playback should skip this event. A guided lesson skips every event that has no
+// caption. Other scenarios skip only uncaptioned checks, such as `expect`.
 const isSilent = (event) => (whole.checks[event] || Boolean(lessonHere())) && !whole.told.some(([at, verb]) => at === event && verb === 'say');
 const isStop = () => view.position === 0 || view.position === whole.end || !isSilent(view.position);
 
@@ -200,8 +196,8 @@ function readLink() {
   if (!text) return undefined;
   const known = scenarios.get(text), named = known || decodeLink(text);
   if (named === undefined || (!named.endsWith('\n') && simulator.play(named))) {
-    // The URL is truncated in the middle of the scenario's text. Drop the partial last line, load
-    // what remains, and tell the user.
+    // A shared link can contain a whole scenario, and this link appears to have been cut short.
+    // Load its complete lines, and warn the user.
     const left = decodeLink(/^.*%0A|/i.exec(text)[0]);
     return {text: left || FIRST, problem: `This link is incomplete: ${left ? 'the end of its scenario' : 'its scenario'} is missing. Check that you copied the whole link.`};
   }
@@ -216,8 +212,8 @@ function readLink() {
 // The URL fragment that we last put in the address bar. After a reload, we restore the saved
 // playback position only if the browser is still at this fragment.
 let address = location.hash;
-// Our previous URL fragment. Just after we change the address bar, a reload may still use the old
-// URL. So we accept this fragment too when restoring the playback position.
+// The URL fragment before our latest change. A reload right after that change may still load the
+// old URL. We remember it so that such a reload also restores the playback position.
 let previousAddress = address;
 
 function showLink() {

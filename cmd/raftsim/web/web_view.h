@@ -14,9 +14,9 @@
 struct web_view {
     struct scenario *scenario; /* NULL until a scenario is played */
     struct timeline timeline;
-    /* True if the simulation has run on for longer than the scenario's commands
-     * say. The two no longer match, so an edited scenario must be simulated
-     * again from the start. */
+    /* True if web_view_advance_and_print() has simulated extra ticks, but could
+     * not add them to the scenario's last command. The next web_view_play()
+     * must then simulate from the start. */
     bool is_ahead;
 };
 
@@ -32,11 +32,11 @@ size_t web_view_play(struct web_view *web_view, const char *text,
 void web_view_close(struct web_view *web_view);
 
 /* Prints event number `position`, and the cluster's state after it, as a JSON
- * object. Only the last max_entries entries of each log are included.
- *
- * A max_entries of 0 requests a full dump. The dump has whole logs, and also
- * describes the scenario itself: its title, line numbers and quiz questions. */
+ * object. Includes only the last max_entries entries of each log. */
 void web_view_print(FILE *out, struct web_view *web_view, size_t position,
+                    /* A max_entries of 0 prints whole logs. It also adds facts
+                     * about the scenario itself, such as its title and quiz
+                     * questions. */
                     size_t max_entries);
 
 /* Lets the scenario's final `run` command continue for `ticks` more ticks, so

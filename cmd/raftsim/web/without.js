@@ -82,8 +82,8 @@ async function goWithout(tag, seed = Date.now() % 1e9 + 1) {
     }
     put(byId('now'), {text: `Searching for a safety violation with rule ${tag} disabled: tried ${countScenarios(count)} …`});
     await new Promise((done) => { setTimeout(done); });
-    // Abandon the search if the user has moved on to something else, such as another scenario or
-    // tab.
+    // Stop searching for a safety violation if the user has moved on, for example to another
+    // scenario or tab.
     if (goWithout.player !== player || time.isRunning || played !== before || byId('play').hidden || document.querySelector('dialog[open]')) return;
   }
   const found = await shorten(player, lines, harm);
@@ -134,9 +134,9 @@ function violationText(place) {
   return `This violates ${property}, which requires that ${requirement}`;
 }
 
-// Describes the safety violation at the event on display, in a scenario that runs with a Raft rule
-// disabled. Returns two sentences: what went wrong, and which property of Figure 3 was violated (''
-// if none applies). Returns a falsy value if there is no violation.
+// Disabling a Raft rule can violate safety. If the current event shows such a violation, returns
+// the strings [what went wrong, the violated Figure 3 property or '']. Otherwise returns a falsy
+// value.
 function harmHere() {
   if (showsDamage() && lessonHere().kind === 'Safety') return [lessonStepAt(view.position).text, violatedProperty()];
   const [, place, what] = (TRIAL.test(played) && isAtEnd() && /(Fig3:\w+): (.*)/.exec(whole.error)) || [];

@@ -72,15 +72,14 @@ static void play_scenario(FILE *out)
 {
     struct scenario_error error;
 
+    /* If the text has a syntax error, the previous scenario stays loaded. */
     (void)web_view_play(&module.web_view, module.scenario_text, &error);
     fputs(error.text, out);
 }
 
-/* Plays a scenario. JavaScript must first call room() to allocate a buffer, and
- * copy the scenario's text into that buffer.
- *
- * Returns "" on success. If the text cannot be parsed, returns the error
- * message and keeps the previous scenario. */
+/* Defines play() for JavaScript. It plays the scenario text that JavaScript has
+ * copied into the buffer allocated by room(). Returns "" on success, or a
+ * message describing the syntax error. */
 ANSWER(play, (void), play_scenario(out))
 
 /* Returns JSON for the event at `position`, or for the last event if the
