@@ -84,9 +84,9 @@ void raft_follow_leader(struct raft *r, raft_server_id leader_id,
 
 /* Returns true if we already have the entry with this index and term.
  *
- * For an index that our snapshot covers, returns true without comparing terms.
- * That entry is committed, so the leader has the same one (Leader Completeness
- * in Figure 3, rule Fig3:LC). */
+ * For an entry that compaction has discarded, returns true without comparing
+ * terms. That entry is committed, so the leader has the same one (Leader
+ * Completeness in Figure 3, rule Fig3:LC). */
 static bool is_known(const struct raft *r, raft_index index, raft_term term)
 {
     const raft_index base = r->log.base_index;

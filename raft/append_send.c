@@ -251,8 +251,9 @@ static bool is_stale_refusal(const struct raft *r, size_t slot,
  * next_index. The leader then sends one request at a time until one succeeds.
  *
  * next_index normally stays above match_index, because the logs match up to
- * there. The exception is a follower that has lost acknowledged entries, for
- * example to disk damage. Then next_index may drop as low as 1. */
+ * there. The exception is a rejection whose prev_log_index is at or below
+ * match_index. The follower may have lost entries to disk damage, so next_index
+ * may drop as low as 1. */
 static void take_refusal(struct raft *r, size_t slot,
                          const struct raft_append_entries_result *result,
                          struct raft_effects *out)

@@ -130,8 +130,11 @@ static void tell_leader(struct raft *r, raft_index last_index,
  * snapshot's last entry, we keep the entries after it. Otherwise we discard the
  * whole log.
  *
- * In both cases we load the snapshot into the state machine. We also adopt its
- * configuration, unless a kept entry holds a newer one. */
+ * Unlike Figure 13, we load the snapshot into the state machine in both cases.
+ * Even if our log matches, we may discard entries that we have not applied yet.
+ *
+ * We also adopt the snapshot's configuration, unless a kept entry holds a newer
+ * one. */
 static void install(struct raft *r, const struct raft_snapshot *s,
                     struct raft_effects *out)
 {
@@ -144,9 +147,6 @@ static void install(struct raft *r, const struct raft_snapshot *s,
     } else {
         raft_reset_log(r, out);
     }
-    /* Unlike Figure 13, load the snapshot into the state machine even if our
-     * log matched it. The compaction above may have discarded entries that we
-     * had not applied yet. Their effects are now only in the snapshot. */
     rule(out, IS_8);
     raft_advance_to_snapshot(r);
     out->install = true;

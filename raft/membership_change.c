@@ -52,17 +52,18 @@ bool raft_is_changing(const struct raft *r)
 
 /* Returns true if the leader may start a membership change. The previous change
  * must be complete and committed. The leader must also have committed an entry
- * from its own term. */
+ * from its own term.
+ *
+ * The last condition is not in the paper (Ongaro, raft-dev mailing list, 2015).
+ * Another server may hold an uncommitted configuration from an earlier leader.
+ * That server could be elected by a majority that does not overlap with a
+ * majority of our new configuration. Once we commit an entry from our own term,
+ * that server's log is too old to win an election. */
 static bool may_begin(const struct raft *r)
 {
     if (raft_is_changing(r) || r->config.index > r->commit_index) {
         return false;
     }
-    /* Another server may hold an uncommitted configuration from an earlier
-     * leader. If that server were elected, its configuration could conflict
-     * with ours. Once we commit an entry from our own term, its log is too old
-     * to win an election. This check is not in the paper (Ongaro, raft-dev
-     * mailing list, 2015). */
     return raft_own_term_is_committed(r);
 }
 

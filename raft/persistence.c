@@ -35,8 +35,9 @@ static raft_write_seq write_needed_by_answer(const struct raft *r,
  *
  * A pre-vote request need not wait, because it changes no persistent state.
  *
- * A leader may send entries before they are on its own disk. That is safe,
- * because its own copy counts toward a majority only once it is on disk. */
+ * A leader's requests never wait, so it may send entries before they are on its
+ * own disk. That is safe, because its own copy counts toward a majority only
+ * once it is on disk. */
 static raft_write_seq write_needed_by(const struct raft *r,
                                       const struct raft_message *m)
 {
@@ -150,7 +151,11 @@ enum raft_error raft_on_persisted(struct raft *r, raft_write_seq seq,
  *
  * If the log's last term is higher than the saved current_term, adopts the
  * log's term and clears the vote. That can happen because a snapshot, received
- * or restored from a backup, is saved separately from the term. */
+ * or restored from a backup, is saved separately from the term.
+ *
+ * Clearing the vote cannot give the adopted term a second leader. Our log ends
+ * in that term, but the log of any candidate for that term ends in an earlier
+ * one. So we deny our vote (section 5.4.1). */
 static void restore_state(struct raft *r, const struct raft_start *start)
 {
     r->current_term = r->saved_term = start->current_term;
@@ -161,10 +166,7 @@ static void restore_state(struct raft *r, const struct raft_start *start)
          * example, we may have crashed after saving a leader's snapshot, but
          * before saving that leader's term. */
         r->current_term = raft_log_last_term(&r->log);
-        /* The saved vote belongs to the older term, so clear it. This cannot
-         * give the new term a second leader. Our log ends in that term, but the
-         * log of any candidate for that term ends in an earlier one. So we deny
-         * our vote (section 5.4.1). */
+        /* The saved vote belongs to the older term, so clear it. */
         r->voted_for = RAFT_NO_SERVER;
     }
 }

@@ -107,7 +107,8 @@ struct raft *raft_create(const struct raft_settings *settings)
     r->random_state =
         settings->random_seed ^ (settings->id * 0xd1342543de82ef95u);
     /* A server ignores RequestVote if it has recently heard from a leader.
-     * Start as if that was long ago, so that we may vote at once. */
+     * Start as if that was long ago, so that we may vote at once.
+     * raft_hold_vote_after_restart() may override this. */
     r->ticks_since_leader = settings->election_ticks_max;
     /* The clock starts at 1, because a time of 0 means "no time recorded". */
     r->now = 1;

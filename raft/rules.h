@@ -105,7 +105,8 @@ enum raft_rule { RAFT_RULES(RAFT_RULE_TAG) RAFT_RULE_COUNT };
 #undef RAFT_RULE_TAG
 
 /* The names and description of one Raft rule, as shown in simulator output,
- * metrics and documents. */
+ * metrics and documents. The strings are arrays rather than pointers, so that a
+ * table of these structs is pure read-only data. */
 struct raft_rule_text {
     char tag[8]; /* such as "AE_3" */
     /* The rule's place in the paper, such as "Fig2:AE.3" for step 3 of

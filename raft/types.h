@@ -60,7 +60,9 @@ enum raft_entry_type {
     RAFT_ENTRY_COMMAND = 2,
     RAFT_ENTRY_CONFIG = 3, /* A cluster configuration (section 6; config.h). */
     /* Client commands in newer formats. Each format has its own entry type, so
-     * that an older release rejects entries that it could not apply. */
+     * that an older release rejects entries that it could not apply. Otherwise
+     * that release would skip the command, and its state would differ from the
+     * other servers' state. */
     RAFT_ENTRY_COMMAND_2 = 4,
     RAFT_ENTRY_COMMAND_3 = 5
 };

@@ -37,8 +37,8 @@ static bool hears_leader(const struct raft *r)
         return r->settings.options.check_quorum;
     }
     /* True if we heard from a leader of any term within the minimum election
-     * timeout. Also true just after a restart, because we may have heard from
-     * one and forgotten it. */
+     * timeout. That leader's lease may rely on our not voting. Also true just
+     * after a restart, because we may have heard from one and forgotten it. */
     return r->hold_ticks_left > 0 ||
            r->ticks_since_leader < r->settings.election_ticks_min;
 }
@@ -129,7 +129,8 @@ void raft_check_quorum(struct raft *r, struct raft_effects *out)
 
 /* Returns the tick until which the leader can be sure that a follower will not
  * vote. The follower agreed to wait promised_ticks after receiving a request
- * that the leader sent at sent_tick. */
+ * that the leader sent at sent_tick. The leader does not know when the request
+ * arrived, so it counts from sent_tick. */
 static raft_tick end_of_promise(raft_tick sent_tick, uint32_t promised_ticks)
 {
     /* The follower's clock may run faster than ours, so count on only 80% of

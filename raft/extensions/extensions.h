@@ -67,7 +67,8 @@ bool raft_hears_majority(const struct raft *r, bool counts_itself);
 void raft_check_quorum(struct raft *r, struct raft_effects *out);
 
 /* Returns true if the leader should send an extra heartbeat after the message
- * `sent`. is_retry is true if that message resends entries.
+ * `sent`. It always should after a snapshot chunk. If CheckQuorum is on, it
+ * also should after resending entries (is_retry).
  *
  * A snapshot chunk or a batch of entries can take so long that the follower
  * seems dead. A heartbeat needs no disk write, so it is answered promptly. */
@@ -166,7 +167,8 @@ void raft_progress_proven(struct raft *r, size_t slot, raft_index match_index);
 /* Returns true if a follower's disk has lost entries (rule LE_1 in rules.h).
  * The sign of a loss is that the follower acknowledged an entry, but rejects a
  * later request for lacking that entry. After a loss, this function resets the
- * follower's next_index and match_index. */
+ * follower's next_index and match_index. A loss is detected only if
+ * options.lease is on. */
 bool raft_progress_lost(struct raft *r, size_t slot,
                         const struct raft_append_entries_result *refusal,
                         struct raft_effects *out);

@@ -34,9 +34,9 @@ struct raft *raft_image_decode(const uint8_t *bytes, size_t byte_count);
  * Returns the number of bytes. If `bytes` is NULL, only counts them. */
 size_t raft_image_normalize(
     const struct raft *r,
-    /* NULL, or a table that renames servers: id i is written as renamed[i], and
-     * addresses and names are omitted. For example, "1 leads, 2 follows" can
-     * then compare equal to "2 leads, 1 follows".
+    /* NULL, or a table that renames servers: each id i below renamed_count is
+     * written as renamed[i]. Addresses and names are omitted. For example, "1
+     * leads, 2 follows" can then compare equal to "2 leads, 1 follows".
      *
      * Pass NULL if the membership can change, because ids inside log entries
      * are not renamed. Also, two such states may pick different successors in a

@@ -154,8 +154,8 @@ static inline void u32_if(struct image *im, uint32_t *value, bool matters)
 }
 
 /* Fills `order` with the indexes of config->members[]. For the model checker,
- * they are sorted by server id, so that equal sets of members serialize alike.
- * Otherwise they are simply 0, 1, 2, and so on. */
+ * they are sorted by renamed server id, so that equal sets of members serialize
+ * alike. Otherwise they are simply 0, 1, 2, and so on. */
 void raft_image_order(const struct image *im, const struct raft_config *config,
                       size_t order[RAFT_MAX_SLOTS]);
 

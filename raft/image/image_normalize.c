@@ -11,8 +11,8 @@
 #include "raft/internal.h"
 
 /* Fills `order` with the indexes of config->members[]. For the model checker,
- * they are sorted by server id. Otherwise they are simply 0, 1, 2, and so
- * on. */
+ * they are sorted by renamed server id. Otherwise they are simply 0, 1, 2, and
+ * so on. */
 void raft_image_order(const struct image *im, const struct raft_config *config,
                       size_t order[RAFT_MAX_SLOTS])
 {

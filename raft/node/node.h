@@ -21,7 +21,7 @@
  *         if (TAKE_COMMANDS(&entries, &count) &&
  *             raft_node_propose(node, entries, count, &index, &term) ==
  *                 RAFT_OK) {
- *             REMEMBER(index, term); // reply when this index is applied
+ *             REMEMBER(index, term); // done if applied with this same term
  *         }
  *         raft_node_apply_more(node);
  *         START_WRITING(); // write everything queued, as one batch
@@ -72,10 +72,11 @@ struct raft_node *raft_node_create(const struct raft_settings *settings,
 void raft_node_destroy(struct raft_node *node);
 
 /* Each input function below passes its input to raft_step(), and returns the
- * result. It also queues the disk writes and messages that the step requests.
+ * result. It also carries out the actions that the step requests, so your
+ * callbacks may run before it returns.
  *
- * If a write cannot be queued, the result is RAFT_EDISK. After that error, you
- * must destroy the node. */
+ * If a disk write cannot be queued, the result is RAFT_EDISK. After that error,
+ * you must destroy the node. */
 
 /* Starts the node from the state loaded from disk. Call this before giving the
  * node any other input. */

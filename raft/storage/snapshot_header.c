@@ -4,7 +4,10 @@
  * snapshot file.
  *
  * The file has three parts: a header, the cluster configuration, and the state
- * machine's data (the body). docs/storage.md gives the exact layout. */
+ * machine's data (the body). docs/storage.md gives the exact layout.
+ *
+ * The header holds the checksums of the other two parts. The header's own
+ * checksum therefore serves as the checksum of the whole file. */
 #include <stdlib.h>
 
 #include "raft/base/bytes.h"

@@ -123,9 +123,10 @@ int storage_set_machine_name(struct storage *s, const char *name,
 /* Loads the term, the vote, the log and the newest snapshot's metadata into
  * *start. The data is valid until storage_loaded_free().
  *
- * Repairs what it safely can, such as a log write that a crash interrupted.
- * Other damage gives STORAGE_ECORRUPT. See "Crash recovery" in
- * docs/storage.md. */
+ * Invalid records from the log's last write are discarded, because a crash
+ * probably interrupted that write. A corrupt snapshot is skipped if an older
+ * snapshot or the log can replace it. Other damage gives STORAGE_ECORRUPT. See
+ * "Crash recovery" in docs/storage.md. */
 int storage_load(struct storage *s, struct raft_start *start,
                  struct storage_error *error);
 /* Frees the log entries that storage_load() read into memory. */
@@ -189,8 +190,9 @@ int storage_bootstrap_from_snapshot(struct storage *s,
  * the server must stop. */
 int storage_finalize_cluster_id(struct storage *s, struct storage_error *error);
 
-/* Durably moves this server to the cluster `cluster_id`, discarding its log,
- * snapshots, term and vote. After a success, call only storage_close(). See
+/* Durably moves this server to the cluster `cluster_id`, and stops the writer
+ * thread. After a success, call only storage_close(). The next storage_open()
+ * deletes the log, snapshots, term and vote, but keeps the server id. See
  * "Provisional clusters" in docs/storage.md.
  *
  * Two errors change nothing:
@@ -210,6 +212,9 @@ int storage_switch_cluster(struct storage *s, uint64_t cluster_id,
  *   4. Discard the old log: call the reset() callback of storage_interface()
  *      with the snapshot's index and term, then call storage_write_queued().
  *   5. Call storage_new_cluster_ready().
+ *
+ * Each step is durable on return. The writer thread must not run during any
+ * step.
  *
  * After a crash, start again at step 1. Until you do, storage_load() fails with
  * STORAGE_EIO and an errno_value of 0. */

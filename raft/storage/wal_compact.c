@@ -129,7 +129,9 @@ int wal_remove_other_segments(struct storage *s, uint32_t first, uint32_t last,
             return -1;
         }
         /* Each pass finds the highest-numbered log file below search.below.
-         * Lower that bound, so that the next pass finds the next older file. */
+         * Lower that bound, so that the next pass finds the next older file. We
+         * cannot just repeat until the files are gone, because a dry run only
+         * pretends to delete them (net/replica/recovery/dry_run_files.c). */
         search.below = search.found;
     }
 }
@@ -271,8 +273,8 @@ int wal_skip_corrupt(struct storage *s, uint32_t number,
     }
     /* First try to load only the log files after the damage. That loses nothing
      * if the snapshot covers all earlier entries. We try file `number` in case
-     * an older file is missing, and the next file in case `number` itself is
-     * corrupt. */
+     * an older file is missing or damaged, and the next file in case `number`
+     * itself is corrupt. */
     for (uint32_t at = number; at <= number + 1; at++) {
         if (at > s->first_segment && can_begin_at(s, at)) {
             s->first_segment = at;
