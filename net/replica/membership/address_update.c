@@ -24,9 +24,9 @@ static bool have_we_moved(const struct server *server,
     struct net_peer_stats peer;
 
     for (size_t i = 0; net_peer_at(server->net, i, &peer); i++) {
-        /* To find out whether we have moved, see who answers at the address
-         * that the configuration lists for us. Comparing strings is not enough:
-         * a host name and an IP address may both reach us. */
+        /* Our address has changed if dialing the one in the configuration does
+         * not reach us. Two differing address strings alone prove nothing,
+         * because a host name and an IP address may both lead here. */
         if (strcmp(peer.address, self->address) == 0 &&
             peer.responder_id != self->id) {
             return !endpoint_equal(self->address, server->raft_advertise);
@@ -46,9 +46,9 @@ static const char *new_address(const struct server *server,
     if (peer->connected) {
         return peer->moved_to[0] != '\0' ? peer->moved_to : NULL;
     }
-    /* If another server has taken over the member's configured address, the
-     * member must have moved. Its new address is the one that it announced when
-     * it connected to us. */
+    /* If a different server answers at the member's old address, the member
+     * must be elsewhere. Use the address that the member announced when it
+     * connected to us. */
     return peer->responder_id != RAFT_NO_SERVER &&
                    peer->responder_id != peer->server_id && hello != NULL &&
                    member_check_address(hello->raft_address) == NULL
@@ -92,9 +92,9 @@ static bool resolve_conflicts(const struct raft_config *config,
 {
     size_t moved, reverted;
 
-    /* Two members must not share an address, so cancel any move to an address
-     * that is taken. Repeat, because cancellations can cascade: if S1 has to
-     * keep its old address, S2 cannot move there. */
+    /* Undo each address change that would give two members the same address.
+     * One undo can force another, so repeat: if S1 must keep its old address,
+     * S2 cannot take it. */
     do {
         moved = reverted = 0;
         for (size_t i = 0; i < wanted->member_count; i++) {

@@ -59,8 +59,8 @@ int bootstrap_alone(struct server *server)
     struct raft_config config = {0};
 
     /* Omit this server's name, so that servers with older software can still
-     * decode the configuration and join. A later membership change adds the
-     * names (member_names.c). */
+     * decode the configuration and join. A later membership change adds names
+     * if all members support them (member_names.c). */
     add_member(&config, storage_identity(server->storage)->server_id,
                server->raft_advertise);
     return create_cluster(server, &config, true);
@@ -131,9 +131,9 @@ void bootstrap_wait_reason(const struct server *server, char *reason,
                            size_t bytes)
 {
     const struct server_options *options = server->options;
-    /* The initial server with the alphabetically smallest address creates the
-     * cluster; this is the smallest so far. Compare the addresses that servers
-     * announce, since each may spell --peers differently. */
+    /* The address that sorts first so far. We compare the addresses that
+     * servers announce for themselves, because --peers lists may differ in
+     * order and spelling. */
     const char *first = server->raft_advertise;
     const char *missing = NULL, *bootstrapper = NULL, *older = NULL;
 
@@ -184,9 +184,9 @@ void bootstrap_wait_reason(const struct server *server, char *reason,
 
 /* ---- Checking that all initial servers have the same peer list ----------- */
 
-/* Returns the sum of the ids of all servers in --peers, or 0 until we have
- * reached them all. Servers compare their sums to detect differing lists, which
- * works because ids are random. */
+/* Returns a checksum of the --peers list: the sum of those servers' ids. Ids
+ * are random, so different lists almost certainly have different sums. Returns
+ * 0 while any listed server is disconnected. */
 static uint64_t initial_id_sum(const struct server *server)
 {
     const struct server_options *options = server->options;
@@ -233,9 +233,9 @@ void bootstrap_check_peers(struct server *server, char *reason, size_t bytes)
                      server->options->machine_name);
             return;
         }
-        /* Servers with different --peers lists could create two clusters, so
-         * compare lists. Skip a peer that is disconnected, already has a
-         * cluster, or sent no list size (older releases send none). */
+        /* Servers compare their --peers lists by length and checksum. Skip a
+         * peer that is disconnected or already has a cluster. Also skip one
+         * that reports no length, as older releases do. */
         if (hello == NULL || hello->cluster_id != 0 ||
             hello->details.initial_count == 0) {
             continue;

@@ -257,9 +257,12 @@ void changes_poll(struct server *server)
     }
 }
 
-/* Remembers the addresses in an "add members" request as places to look for
- * unreachable members. A member that has moved and lost touch asks to be added
- * again, which reveals its new address. */
+/* Saves the addresses in an "add members" request as places to look for
+ * unreachable members.
+ *
+ * Suppose that all members restart at new addresses. They cannot find each
+ * other to elect a leader. But each may send a request to join again, which
+ * contains its new address. */
 static void add_address_hints(struct server *server,
                               const struct request *request)
 {

@@ -49,17 +49,17 @@ struct changes {
     /* The member list that the change in progress should produce. A new server
      * has id 0 here until it responds and reports its id. */
     struct raft_change wanted;
-    /* The server id that the operator specified for each member of the new
-     * configuration; 0 if any id will do. The change fails if the server
-     * reports a different id. */
+    /* expected_ids[i] is the id that wanted.members[i] must have; 0 if any id
+     * will do. The change fails if the leader connects to a new server and
+     * finds a different id. */
     raft_server_id expected_ids[RAFT_MAX_VOTERS];
-    /* For each member of the new configuration: true until the leader has
-     * checked that the same server still runs at its address. A server that
-     * lost its disk returns with a new id. */
+    /* maybe_replaced[i] is true while the leader has yet to check whether
+     * wanted.members[i] has lost its disk. If it has, a server with a new id
+     * answers at its address. */
     bool maybe_replaced[RAFT_MAX_VOTERS];
     /* True once the leader has asked the servers being added to leave their own
-     * clusters. A server has its own cluster if it was started with
-     * --bootstrap. */
+     * clusters. For example, an operator may start every server with
+     * --bootstrap, and then merge the resulting single-server clusters. */
     bool switch_requested;
     /* The log index of the configuration that was current when this membership
      * change began. */
@@ -98,9 +98,9 @@ void changes_on_finished(void *self, uint64_t change_id,
  * configuration. Called once per event loop iteration while no membership
  * change is in progress. */
 void address_update_poll(struct server *server);
-/* Fills in *wanted with the current members and their latest known addresses.
- * Returns true if any of these addresses differs from the one in the
- * configuration. */
+/* Copies the configuration's members into *wanted, updating the address of each
+ * member that we know has moved. Skips an update that would give two members
+ * the same address. Returns true if any address was updated. */
 bool address_update_build(const struct server *server,
                           struct raft_change *wanted);
 
@@ -123,9 +123,9 @@ bool target_config_is_replaced(const struct server *server,
  * Servers being added are assumed to be reachable. */
 bool target_config_has_quorum(const struct server *server, char *reason,
                               size_t bytes);
-/* Replaces member `i` of the requested member list with a new server at the
- * same address. Call this when that member has lost its data and restarted with
- * a new id. */
+/* Turns server->changes.wanted.members[i] into a server to be added, at the
+ * same address. Call this during a membership change, on finding that the
+ * member lost its data and restarted with a new id. */
 void target_config_replace(struct server *server, size_t i);
 
 /* ---- new_members.c --------------------------------------------------------
@@ -176,9 +176,11 @@ void new_members_reset(struct server *server);
 
 /* ---- member_names.c ------------------------------------------------------ */
 
-/* Gives each unnamed server in `members`, a new configuration's member list,
- * the name that it announced. Does nothing if a server there or in the current
- * configuration (`now`) might be too old to decode names. */
+/* Fills in the empty name fields in `members`, a new configuration's member
+ * list. Each server announces its name when it connects.
+ *
+ * Does nothing if any current or new member might be too old to decode names.
+ * `now` is the current configuration. */
 void member_names_fill(const struct server *server,
                        const struct raft_config *now,
                        struct raft_member *members, size_t count);
@@ -189,9 +191,9 @@ void member_names_fill(const struct server *server,
 const char *member_names_announced(const struct server *server,
                                    raft_server_id id);
 
-/* Returns true if every member of `now`, the current configuration, is known to
- * support member names. Older releases cannot decode a configuration that
- * contains names. */
+/* Returns true if it is safe to store the servers' display names in the
+ * configuration `now`. Older releases cannot decode names, so every member must
+ * be known to run a recent one. */
 bool member_names_supported(const struct server *server,
                             const struct raft_config *now);
 

@@ -18,9 +18,10 @@ uint64_t clone_id_new(uint64_t family)
 {
     const uint64_t random = random_bits();
 
-    /* Clusters restored from the same data recognize each other by their ids'
-     * top 16 bits. Those come from `family`, which may be the original
-     * cluster's id. Without hashing, the original would match too. */
+    /* The top 16 bits are a hash of `family`, and the rest are random. `family`
+     * may be the original cluster's id. If we copied its bits unhashed,
+     * clone_ids_related() would mistake the original cluster for a restored
+     * copy. */
     return random == 0
                ? 0
                : mix(family) >> (64 - FAMILY_BITS) << (64 - FAMILY_BITS) |

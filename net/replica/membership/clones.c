@@ -12,19 +12,20 @@
 #include "net/replica/server.h"
 
 enum {
-    /* A server that has restored a backup asks its peers whether they restored
-     * it too. It asks this many times before serving clients, because a peer
-     * may still be starting. */
+    /* Restoring one backup on two machines creates two rival clusters. A
+     * restored server asks its peers this many times about a rival before it
+     * serves clients. One round could miss a peer that is still starting. */
     PROBE_ROUNDS = 2,
-    /* After restoring a backup, a server delays clients while it asks whether
-     * its peers restored it too. This limits the delay, except that every peer
-     * is always asked once. */
+    /* How long a restored server delays clients while it looks for a rival
+     * cluster. The first round of questions always finishes, even if it takes
+     * longer. */
     GRACE_MS = 3000
 };
 
-/* Restoring a backup makes the log index jump to the current time in
- * microseconds, which exceeds 2^50 (recovery/seed_snapshot.c). An ordinary log
- * never grows that long. */
+/* We recognize a restored cluster by its huge log indexes. To avoid reusing an
+ * index, recovery numbers entries from the current time in microseconds
+ * (recovery/seed_snapshot.c). That exceeds 2^50, which an ordinary log never
+ * reaches. */
 bool clones_is_restored(const struct server *server)
 {
     return server->node != NULL &&
@@ -123,9 +124,8 @@ void clones_decide(struct clones *clones, const struct cluster_clone *self,
                    const struct cluster_clone *first)
 {
     if (first->cluster_id == 0 && clones->must_yield) {
-        /* Earlier, we stopped serving in favor of another cluster restored from
-         * the same backup. We cannot find that cluster now, but it may still be
-         * accepting writes. So keep rejecting requests. */
+        /* We already lost to a rival cluster, but can no longer reach it. It
+         * may still be accepting writes, so keep rejecting requests. */
         return;
     }
     clones->first = *first;
@@ -163,9 +163,10 @@ bool clones_in_grace_period(const struct server *server)
 {
     const struct clones *const clones = &server->clones;
 
-    /* Clients must wait until we have asked every peer whether it restored the
-     * same backup as we did. They also wait while we ask again, but only until
-     * GRACE_MS has passed. */
+    /* Our backup may also have been restored elsewhere, and only one copy may
+     * accept writes. So clients wait for our first search for other copies.
+     * They wait for repeat searches only until GRACE_MS after the first
+     * began. */
     return clones->began_ns != 0 &&
            (clones->probe_count == 0 ||
             (clones->probe_count < PROBE_ROUNDS &&
@@ -177,9 +178,10 @@ bool clones_must_yield(const struct server *server, char *reason, size_t bytes)
     const struct clones *const clones = &server->clones;
     const char *const rejection = server->join.rejection_reason;
 
-    /* One backup was restored as two clusters, and the other was chosen to
-     * serve. If ours accepted writes before that choice, the operator must
-     * decide whose data to keep. */
+    /* A rival cluster, restored from the same data, outranks ours. Ours may
+     * have accepted writes while the two could not reach each other. Logs
+     * cannot be merged, so the operator must then choose which cluster to
+     * keep. */
     if (has_conflicting_writes(server)) {
         snprintf(reason, bytes,
                  "%.90s has a cluster made of the same data, and only one may "

@@ -1,10 +1,15 @@
 /* SPDX-License-Identifier: MIT
  *
  * clones.h - handles a backup that was restored on several machines by mistake.
+ * Running --force-new-cluster on several members has the same effect.
  *
  * Each machine then forms its own cluster, called a clone. The clones' data
- * would diverge, so only one keeps serving. The others join it or reject
- * requests. See "If you recovered on more than one machine" in
+ * would diverge, so only one may serve. They find each other through --join or
+ * --peers, and all compute the same ranking.
+ *
+ * The highest-ranked clone serves, and the others join it. A clone that has
+ * accepted writes cannot join, because logs cannot be merged. It rejects
+ * requests instead. See "If you recovered on more than one machine" in
  * docs/recovery.md.
  *
  * Functions with a `server` parameter run on the event loop thread. */
@@ -21,46 +26,48 @@
 struct net_hello;
 struct server;
 
-/* If one backup was restored as several clusters, only one of them may serve
- * clients. The cluster with the highest of these ranks is chosen. On a tie, the
- * smaller cluster id wins. */
+/* Restoring one backup on several machines creates one cluster on each, and
+ * only one may serve clients. They compare these ranks, and the highest wins.
+ * On a tie, the smaller cluster id wins. */
 enum clone_rank {
     /* No client has written to the cluster since it was restored from a
      * backup. */
     CLONE_UNWRITTEN,
-    /* Clients have written to the cluster since it was restored from a backup.
-     * A cluster made by --force-new-cluster always counts as written. */
+    /* The restored cluster may no longer discard its data, usually because a
+     * client has written to it. A requested snapshot, an attempt to add a
+     * member, or recovery by --force-new-cluster also gives this rank. */
     CLONE_WRITTEN,
-    /* The cluster will keep serving even if its backup was also restored
-     * elsewhere. Either other servers have already joined it, or it has no
-     * peers to ask (no --join or --peers). */
+    /* The cluster is not looking for other copies of its data, so it would
+     * never step aside and must rank highest. Typically it has several members
+     * already, or has no addresses to ask (no --join or --peers). */
     CLONE_ESTABLISHED
 };
 
 /* Describes one cluster that was restored from a backup. */
 struct cluster_clone {
-    /* The id of the restored cluster; 0 if this struct describes no cluster. */
+    /* The cluster's id; 0 means that a search found no cluster. */
     uint64_t cluster_id;
     enum clone_rank rank;
     char http[ADDRESS_BYTES];
-    /* The Raft address of one member of the restored cluster. */
+    /* The Raft address of the first server in this cluster's member list. */
     char raft[RAFT_MAX_ADDRESS_BYTES];
 };
 
 struct clones {
-    /* When we began asking our peers whether they restored the same backup as
-     * we did; 0 if we are not asking. */
+    /* Restoring one backup on two machines creates two rival clusters, and only
+     * one may serve. This is when we began searching for a rival; 0 if we are
+     * not searching. */
     uint64_t began_ns;
     /* How many times we have asked all known servers whether they restored the
      * same backup as we did. */
     unsigned probe_count;
-    /* Another cluster that was restored from the same backup as ours; its
-     * cluster_id is 0 if we know none. If there are several, this is the one
-     * with the best claim to serve clients. */
+    /* The highest-ranked rival cluster found (see enum clone_rank); its
+     * cluster_id is 0 if there is none. A rival was restored from the same
+     * backup as ours. If both accepted writes, their data would diverge. */
     struct cluster_clone first;
-    /* On finding a cluster that was restored from the same backup as ours, we
-     * connect to it once, so that it notices us too. This is the id of the last
-     * such cluster. */
+    /* The id of the rival cluster that we last connected to. We connect to each
+     * newly found rival, because it may not know our address, and may be the
+     * one that must stop serving. */
     uint64_t notified_cluster;
     /* True if this server must reject client requests. One backup was restored
      * as two clusters, and the other cluster was chosen to serve. */
@@ -72,46 +79,53 @@ struct clones {
  * --force-new-cluster. */
 bool clones_is_restored(const struct server *server);
 
-/* Sets server->clones.must_yield if another cluster, restored from the same
- * backup, should serve instead of ours. Call this in each event loop iteration.
- * Returns true if the caller should keep looking for such clusters. */
+/* Restoring one backup on two machines creates rival clusters, whose data would
+ * diverge. The caller searches for rivals, and reports here in each event loop
+ * iteration. Sets server->clones.must_yield if a rival outranks our cluster
+ * (see enum clone_rank).
+ *
+ * Returns true if the caller should keep searching. */
 bool clones_poll(struct server *server,
-                 /* True if the caller is able to ask other servers whether they
-                  * restored the same backup as we did. */
+                 /* False if the caller has stopped searching for good, for
+                  * example because its thread failed to start. */
                  bool may_probe,
-                 /* Another cluster restored from the same backup as ours; its
-                  * cluster_id is 0 if none was found. If there are several,
-                  * pass the one that clone_outranks() prefers. */
+                 /* The highest-ranked rival cluster that the latest search
+                  * found; its cluster_id is 0 if there was none. */
                  const struct cluster_clone *first,
-                 /* How many times the caller has asked all known servers
-                  * whether they restored the same backup as we did. */
+                 /* The number of searches completed. Clients are kept waiting
+                  * during the first searches. */
                  unsigned probe_count);
 
-/* Returns "written" if clients have written to our cluster since it was
- * restored from a backup, or else "unwritten". Returns NULL if the cluster was
- * never restored, or has the rank CLONE_ESTABLISHED. */
+/* Returns the text that we publish so that other clusters restored from our
+ * backup can decide which one serves. It is "unwritten" while we may still
+ * discard our data, and otherwise "written". Returns NULL if we are not
+ * searching for such clusters. */
 const char *clones_rank_text(const struct server *server);
 
-/* Returns true if this server is halfway through moving to another cluster, for
- * example after a crash. It has erased its old log, but has no new
- * configuration yet (switch_cluster.c). */
+/* Returns true if this server was started with --peers and belongs to a
+ * cluster, but has no configuration yet. It may have erased its log to join
+ * that cluster (switch_cluster.c), and then restarted before being added. */
 bool clones_switch_interrupted(const struct server *server);
 
-/* If one backup was restored as two clusters, only one may serve, or their data
- * would diverge. Chooses between ours (`self`) and the other (`first`), and
- * sets clones->must_yield if ours loses. */
+/* Compares our cluster (`self`) with the highest-ranked other cluster restored
+ * from the same backup (`first`). Sets clones->must_yield if `first` wins by
+ * clone_outranks(). If first->cluster_id is 0, an earlier decision to yield
+ * stands. */
 void clones_decide(struct clones *clones, const struct cluster_clone *self,
                    const struct cluster_clone *first);
 
-/* Returns true if we should contact a newly connected peer over HTTP. We do so
- * to ask whether it restored the same backup as we did, or to finish joining
- * its cluster after a crash. */
+/* Returns true if a newly connected peer's HTTP address should go to the
+ * probe_clone hook. There are two cases:
+ * - The peer's cluster id shows that it was restored from the same data as
+ *   ours. We must ask for its rank.
+ * - We restarted while joining the peer's cluster, and may have to send our
+ *   join request again. */
 bool clones_should_probe(const struct server *server,
                          const struct net_hello *hello);
 
-/* Returns true while clients must wait, because we are checking whether the
- * backup that we restored was also restored elsewhere. If two such clusters
- * both accepted writes, their data would diverge. */
+/* Returns true while clients must wait after a restore. Another machine may
+ * have restored the same backup, so we look for it first. If both accepted
+ * writes, their data would diverge. */
 bool clones_in_grace_period(const struct server *server);
 
 /* Returns true if this server must reject client requests, and then writes

@@ -19,21 +19,24 @@
 
 struct server;
 
-/* State for noticing that this server created a second cluster by mistake,
- * because it lost its disk and forgot its real cluster. self_bootstrap.c
- * explains how. */
+/* A server that loses its disk and restarts with --bootstrap creates a second,
+ * empty cluster. Its old cluster keeps dialing it, which reveals the mistake.
+ * This struct tracks those connections (self_bootstrap.c). */
 struct self_bootstrap {
-    /* The last server from a different cluster that took us for one of its
-     * members. Error messages give its address. */
+    /* The handshake of the last server from another cluster that dialed our
+     * address, expecting a different server id. That id may have been ours
+     * before we lost our disk. */
     struct net_hello expected_by;
-    /* The last time that a server from a different cluster took us for one of
-     * its members; 0 if never. */
+    /* When a server from another cluster last dialed our address, expecting one
+     * of its members here; 0 if never. */
     uint64_t expected_ns;
-    /* A server that has just created a cluster delays client requests until
-     * this time. It may have lost its disk and forgotten its real cluster,
-     * which needs time to get in touch. */
+    /* A new, empty cluster delays client requests until this time. If we
+     * belonged to another cluster before losing our disk, the delay gives its
+     * members time to dial us. */
     uint64_t grace_until_ns;
-    bool warned; /* true once the mix-up has been logged */
+    /* True once we have logged that another cluster expects one of its members
+     * at our address. */
+    bool warned;
 };
 
 /* Buffer size for the reason why a request to join a cluster failed. The reason
@@ -53,9 +56,8 @@ struct join {
     /* True if we have learned the address of another member, and have yet to
      * connect to it. */
     bool needs_redial;
-    /* The leader of a different cluster that wants to add us as a member, so
-     * that we would have to leave our own cluster. All zero if there is no such
-     * request. */
+    /* The handshake of a leader that has asked us to leave our cluster and join
+     * its own. All zero if no leader is waiting for our answer. */
     struct net_hello switch_requested_by;
     /* The id of the cluster that this server last refused to join. Used to
      * avoid logging the same refusal repeatedly. */
@@ -77,16 +79,16 @@ struct join {
     char rejection_reason[JOIN_REASON_BYTES];
 };
 
-/* Connects to every peer whose address we know: those listed in --peers, and
- * cluster members that have contacted us. Used until this server has a Raft
- * configuration to take addresses from. */
+/* Connects to the servers in --peers and in inbound_members. Used until this
+ * server has a Raft configuration to take addresses from. A restored server
+ * also uses it to contact other copies of its cluster (clones.h). */
 void join_dial(struct server *server);
 
-/* Handles a peer's handshake. Invites the peer into our cluster if it is in our
- * configuration but has no cluster yet.
- *
- * If our own configuration is still empty, remembers the peer's address, which
- * we need for replying. */
+/* Handles a peer's handshake:
+ * - Invites the peer if it is in our configuration but has no cluster yet.
+ * - Saves a fellow member's address if we have no configuration yet, so that we
+ *   can connect back.
+ * - Calls the probe_clone hook if clones_should_probe() says so. */
 void join_on_hello(struct server *server, const struct net_hello *hello);
 /* Records that the peer `by` has invited this server into its cluster. The next
  * join_poll() joins that cluster. The invitation is ignored if this server
@@ -94,11 +96,12 @@ void join_on_hello(struct server *server, const struct net_hello *hello);
  * list the peer. */
 void join_on_invite(struct server *server, const struct net_hello *by);
 
-/* Takes the next step toward creating or joining a cluster. Returns 0, or an
- * exit code on failure. Called once per event loop iteration.
+/* Takes the next step toward creating a cluster, joining one, or moving to
+ * another. Returns 0, or an exit code on failure. Called once per event loop
+ * iteration.
  *
- * After a cluster is created or joined, the caller must start Raft with
- * server_start_node(). */
+ * If the server then has a cluster but server->node is NULL, the caller must
+ * call server_start_node(). */
 int join_poll(struct server *server);
 
 /* ---- switch_cluster.c ---------------------------------------------------- */
@@ -120,14 +123,13 @@ int switch_cluster_poll(struct server *server);
 void bootstrap_wait_reason(const struct server *server, char *reason,
                            size_t bytes);
 
-/* Checks that all initial servers run the same application with the same
- * --peers list, since different lists could produce two clusters. If the
- * cluster must not be created yet, writes why to `reason`. */
-void bootstrap_check_peers(struct server *server,
-                           /* Must already hold the result of
-                            * bootstrap_wait_reason(). Left unchanged if this
-                            * check passes. */
-                           char *reason, size_t bytes);
+/* Checks that the servers in --peers all have the same --peers list and run the
+ * same state machine. Overlapping but different lists could produce two
+ * clusters. Also sends the peers our list's checksum, for their own check.
+ *
+ * Call this after bootstrap_wait_reason(), with the same `reason` buffer.
+ * Create the cluster only if `reason` is empty after both calls. */
+void bootstrap_check_peers(struct server *server, char *reason, size_t bytes);
 
 /* Returns true if the sender of `hello` is one of the servers listed in
  * --peers. A match on either its address or its server id is enough. */
@@ -147,26 +149,29 @@ int bootstrap_alone(struct server *server);
  * data. */
 bool self_bootstrap_is_empty(const struct server *server);
 
-/* Records that `by`, a server from a different cluster, took us for one of its
- * members. Perhaps we were one, and then lost our disk, so this can make us
- * reject clients (see self_bootstrap.c). */
+/* Records that `by`, a server in another cluster, dialed our address but
+ * expected a different server id. We may be that member, restarted with a wiped
+ * disk. If we hold no data, we then reject clients for a while
+ * (self_bootstrap.c). */
 void self_bootstrap_on_expected(struct server *server,
                                 const struct net_hello *by);
 
-/* Returns true while client requests must wait, for about a second after this
- * server creates a cluster. Creating it may turn out to be a mistake, which a
- * client's write would make permanent (see self_bootstrap.c). */
+/* Returns true while clients must wait, for about a second after an empty
+ * single-server cluster starts. We may have lost our disk and forgotten an
+ * older cluster. The wait gives its members time to dial us. */
 bool self_bootstrap_in_grace_period(struct server *server);
 
-/* Returns true if this server must reject clients, because it seems to have
- * lost its disk and created a second cluster by mistake. If so, writes advice
- * for the operator to `reason`. */
+/* Returns true if this server must reject clients, and then writes advice for
+ * the operator to `reason`. That happens when our cluster is empty and another
+ * cluster expects a member at our address. We probably lost our disk, and
+ * --bootstrap then created a second cluster. */
 bool self_bootstrap_must_yield(const struct server *server, char *reason,
                                size_t bytes);
 
-/* Returns true if this server must reject requests, because its cluster is an
- * accidental duplicate of another. Writes an explanation to `reason`. See
- * self_bootstrap.c and clones.h for how duplicates arise. */
+/* Returns true if this server must reject requests, because another cluster
+ * should serve them. If so, writes why to `reason`. There are two causes:
+ * - One backup was restored on two machines (clones.h).
+ * - This server lost its disk and created a new cluster (self_bootstrap.c). */
 bool join_must_yield(const struct server *server, char *reason, size_t bytes);
 
 /* ---- not_ready.c --------------------------------------------------------- */

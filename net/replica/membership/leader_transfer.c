@@ -9,9 +9,9 @@ void leader_transfer_submit(struct server *server, struct request *request)
 {
     struct leader_transfer *leader_transfer = &server->leader_transfer;
     const raft_server_id to = request_params_of(request)->to;
-    /* Reject this request if an earlier transfer request is still unanswered,
-     * because we can track only one. Raft's own check is not enough: Raft may
-     * already have given up on the earlier transfer. */
+    /* Only one client at a time can wait for a transfer, so reject a second
+     * request. raft_node_transfer() might accept it, because the core can
+     * abandon a transfer before our own deadline for answering the client. */
     const enum raft_error error = leader_transfer->request != NULL
                                       ? RAFT_EBUSY
                                       : raft_node_transfer(server->node, to);

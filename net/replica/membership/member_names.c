@@ -44,7 +44,7 @@ static bool all_read_names(const struct server *server,
 
 /* Returns true if the new configuration may include the members' names. That
  * requires every current and new member to run software that can decode names.
- * The check is skipped if the members have names already. */
+ * The check is skipped if any member has a name already. */
 static bool may_have_names(const struct server *server,
                            const struct raft_config *now,
                            const struct raft_member *members, size_t count)
@@ -64,9 +64,8 @@ bool member_names_supported(const struct server *server,
 
 /* ---- Finding each member's name ------------------------------------------ */
 
-/* Returns the name of server `id`, or "" if it has none. Also returns "" if the
- * name is just the server's address, which would be misleading once the server
- * moves. */
+/* A server that was started without a name announces its address as its name.
+ * We treat that as no name, because the address can change. */
 const char *member_names_announced(const struct server *server,
                                    raft_server_id id)
 {

@@ -2,9 +2,9 @@
  *
  * new_members.c - contacts the servers that a membership change adds.
  *
- * The operator gives only their addresses, so the leader connects to each
- * server to learn its id. The change fails if a server does not respond or has
- * an unexpected id. */
+ * The request gives their addresses, and the leader connects to each server to
+ * learn its id. The change fails if a server does not respond, or if the
+ * request names a different id. */
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -18,14 +18,15 @@ enum {
     /* The longest that we wait for a new server to answer our connection. */
     DIAL_S = 6,
     /* How long we wait for a server that is being added to leave its own
-     * cluster, once we have asked it to. A server has its own cluster if it was
-     * started with --bootstrap. */
+     * cluster, once we have asked it to. A server may have its own cluster
+     * because it was started with --bootstrap or --restore. */
     SWITCH_S = 3,
     /* We always give a new server at least this long to answer our connection,
      * even if the client's request is about to time out. */
     MIN_DIAL_MS = 200,
-    /* A member that lost its disk comes back with a new id, and is added like a
-     * new server. We wait at least this long for it to answer. */
+    /* The leader may discover just before its deadline that a member has lost
+     * its disk and has a new id. It must then reconnect, so it extends the
+     * deadline to leave this much time. */
     REPLACEMENT_MS = 1000
 };
 
@@ -218,9 +219,9 @@ static void merge_duplicate(struct server *server, size_t i, raft_server_id id)
     for (size_t j = 0; j < c->wanted.member_count; j++) {
         struct raft_member *member = &c->wanted.members[j];
 
-        /* Entries i and j are two addresses of the same server, and entry i is
-         * about to be removed. Copy its address into entry j if j's own is
-         * unreachable or outdated. */
+        /* The member list names one server twice, at positions i and j. We keep
+         * position j. If the address there is unreachable or outdated, use the
+         * address from position i. */
         if (member->id == id && peer_at(server, member->address, &peer) &&
             (!peer.open || peer.moved_to[0] != '\0')) {
             memcpy(member->address, c->wanted.members[i].address,
@@ -253,7 +254,7 @@ check_compatible(const struct server *server, const struct net_peer_stats *peer,
 }
 
 /* Learns the id of new member `i` from the server that answers at its address.
- * The operator supplies only an address, so the id is 0 until then. */
+ * Until then, the member's id is 0. */
 static enum new_members_state identify(struct server *server, size_t i,
                                        char *reason, size_t bytes)
 {
@@ -364,14 +365,15 @@ static enum new_members_state identify_all(struct server *server, uint64_t now,
 /* ---- Cluster switch requests --------------------------------------------- */
 
 /* Asks the servers being added to leave their own clusters and join ours. A
- * server has its own cluster if it was started with --bootstrap. */
+ * server may have its own cluster because it was started with --bootstrap or
+ * --restore. */
 static void ask_to_switch(struct server *server)
 {
     struct changes *c = &server->changes;
 
-    /* Make our own cluster permanent first. A server that is alone can still be
-     * recruited by another cluster, which would leave the servers that we
-     * invite without a leader. */
+    /* First record on disk that we will never leave this cluster. Until then,
+     * we too could erase our log to join another cluster. That would strand the
+     * servers that had just left theirs to join us. */
     server_finalize_cluster_id(server);
     c->switch_requested = true;
     c->new_members_deadline_ns = net_clock_ns() + SWITCH_S * NS_PER_S;
@@ -428,9 +430,9 @@ enum new_members_state new_members_poll(struct server *server, char *reason,
 
 /* ---- Explaining why a membership change failed --------------------------- */
 
-/* Called after adding a server has failed. A server that is reachable, but has
- * still not joined our cluster, has had enough time by now. So we report that
- * it declined. */
+/* A server that accepts our invitation to join sends a new handshake with our
+ * cluster id. If its connection is open but that handshake never came, we
+ * conclude that it declined. */
 bool new_members_declined(const struct server *server, char *reason,
                           size_t bytes)
 {

@@ -169,8 +169,8 @@ void not_ready_leaderless_reason(const struct server *server, char *reason,
                           reason, bytes);
     } else if (voters.yes >= voters.majority &&
                (status.writes_vote || status.role == RAFT_CANDIDATE)) {
-        /* Enough servers are up, but the election has no winner yet. Tell the
-         * operator that votes may still be on their way to disk. */
+        /* A majority is connected, and this server is a candidate or is saving
+         * its vote. So an election is in progress. */
         write_slow_vote_reason(&voters, status.writes_vote, reason, bytes);
     } else if (voters.yes >= voters.majority) {
         snprintf(prefix, sizeof prefix,

@@ -9,19 +9,23 @@
  *
  * But B and C still dial A's address every second, which reveals the mistake.
  * So A waits briefly before serving, and rejects clients if B or C connects. It
- * can then be added back to the real cluster. */
+ * can then be added back to the real cluster.
+ *
+ * If A has already accepted a write, it keeps serving and only logs a
+ * warning. */
 #include <stdio.h>
 
 #include "net/replica/server.h"
 
 enum {
-    /* How long a newly created cluster delays clients. If we lost our disk, our
-     * old cluster dials us every second. We want to discover that before
-     * accepting a write here. */
+    /* How long a new, empty cluster delays clients. We may have created it only
+     * because we lost our disk. Our former peers redial at least once a second,
+     * so this is long enough to hear from them. */
     GRACE_MS = 1100,
-    /* How long we reject clients each time that a different cluster takes us
-     * for one of its members. If that cluster is shut down, we resume serving
-     * after this delay. */
+    /* If another cluster dials our address looking for a member, we are
+     * probably that member, with a wiped disk. We reject clients for this long
+     * after each such connection. So we serve again if that cluster is shut
+     * down. */
     EXPECTED_FOR_MS = 5000
 };
 
@@ -51,9 +55,9 @@ bool self_bootstrap_must_yield(const struct server *server, char *reason,
     const struct self_bootstrap *self_bootstrap = &server->join.self_bootstrap;
     const char *const join = server->options->join;
 
-    /* A server that lost its disk shows two signs: it holds no client data, and
-     * its old cluster keeps trying to reach it. Keep serving unless we see
-     * both. */
+    /* A server that restarts with --bootstrap after losing its disk creates a
+     * second cluster by mistake. We assume this only if we hold no data, and
+     * another cluster recently looked for a member at our address. */
     if (!self_bootstrap_is_empty(server) || self_bootstrap->expected_ns == 0 ||
         net_clock_ns() - self_bootstrap->expected_ns >
             EXPECTED_FOR_MS * NS_PER_MS) {

@@ -23,7 +23,9 @@ static void decline(struct server *server, const struct net_hello *by)
     const uint64_t now_ns = net_clock_ns();
     struct join *const join = &server->join;
     const bool asks_again = by->cluster_id == join->declined_cluster;
-    /* Rate-limit the log message, so that peers cannot flood our output. */
+    /* Log at most one refusal per second, so that peers cannot flood the log.
+     * If the same cluster asks again, log that only after it has been silent
+     * for a minute. */
     const uint64_t quiet_ns = (asks_again ? 60 : 1) * NS_PER_S;
     const bool is_quiet =
         join->declined_ns != 0 && now_ns - join->declined_ns < quiet_ns;
@@ -52,8 +54,8 @@ static int discard_old_cluster(struct server *server, uint64_t into)
 {
     struct storage_error error;
 
-    /* No write can be pending. A server that has ever proposed one refuses to
-     * switch clusters, because switching erases its log. */
+    /* No write can be pending. We leave a cluster only if we have never
+     * proposed a write in it, because leaving erases our log. */
     raft_assert(server->pending.count == 0);
     reads_complete_all(server, REQUEST_NOT_LEADER);
     writes_complete_all(server, REQUEST_NOT_LEADER);
@@ -80,9 +82,10 @@ static int discard_old_cluster(struct server *server, uint64_t into)
     return 0;
 }
 
-/* Reopens the data directory after it was reset for the new cluster,
- * `cluster_id`. Fails if it holds a different server id or cluster id, which
- * means that someone replaced it while it was closed. */
+/* Reopens the data directory, which was closed so that this server could move
+ * to another cluster. Fails unless it holds the ids `own_id` and `cluster_id`.
+ * If someone swapped the directory meanwhile, we must not run on as a different
+ * server. */
 static int reopen_directory(struct server *server, raft_server_id own_id,
                             uint64_t cluster_id)
 {
@@ -134,8 +137,8 @@ static bool may_switch_to(const struct server *server, uint64_t cluster_id)
     const struct storage_identity *const identity =
         storage_identity(server->storage);
 
-    /* If we hold data from a backup, join only a cluster that was restored from
-     * the same backup. Otherwise that data would be lost. */
+    /* Joining also erases any data that we restored from a backup. That is safe
+     * only if the other cluster was restored from the same backup. */
     return identity->is_provisional &&
            (!clones_is_restored(server) ||
             clone_ids_related(identity->cluster_id, cluster_id));

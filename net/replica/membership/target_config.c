@@ -77,9 +77,9 @@ bool target_config_is_replaced(const struct server *server,
     return false;
 }
 
-/* Copies the current voters into the new member list. Skips a voter that the
- * request is adding again under a new id, as happens after its disk is
- * wiped. */
+/* Copies the current voters into the new member list, except those that the
+ * request replaces. A voter whose disk was wiped comes back with a new id.
+ * Adding its address again drops the old id. */
 static void keep_current_voters(struct server *server,
                                 const struct request_params *params)
 {
