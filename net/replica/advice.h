@@ -19,8 +19,8 @@ struct server_advice {
     /* Advice on how to start the first server of a cluster. */
     const char *to_bootstrap;
     const char *to_join; /* advice on how to join an existing cluster */
-    /* Follows a log message such as "X already belongs to a cluster." It tells
-     * the operator how to add this server to that cluster. Write one sentence,
+    /* Advice for the operator on how to add this server to an existing cluster.
+     * It is inserted into longer log messages, so it must be one sentence
      * without the final period. */
     const char *to_add;
     /* The name of the command-line flag that gives the address of a cluster to

@@ -8,7 +8,8 @@
 #include "raft/base/numbers.h"
 
 /* New requests normally wait until the batch in flight has completed. This is
- * the longest that they wait for it. */
+ * the longest that they wait for it. Batching is also turned off while one
+ * batch takes this long or longer. */
 #define LONG_ROUND_NS (20 * NS_PER_MS)
 
 void batcher_start(struct batcher *batcher, size_t count, uint64_t now_ns)
@@ -21,19 +22,23 @@ void batcher_start(struct batcher *batcher, size_t count, uint64_t now_ns)
 size_t batcher_target_size(struct batcher *batcher, bool decided,
                            size_t waiting, uint64_t now_ns)
 {
-    /* A batch has just completed, and its clients will probably send more
-     * requests. Waiting briefly for those makes the next batch larger. */
+    /* The leader has just finished a batch of writes or reads. Those clients
+     * will probably send more requests, so wait briefly to include them in the
+     * next batch. */
     if (decided && batcher->count > 0) {
-        /* Assume one client for each request just completed or still queued.
-         * Size the next batch for 3/4 of those clients, because some will send
-         * nothing more. */
+        /* Estimate the number of active clients: one for each request just
+         * finished or still queued. Wait for requests from only 3/4 of them,
+         * because some may send nothing more. */
         batcher->wanted = ((batcher->count + waiting) * 3 + 3) / 4;
         batcher->count = 0;
         batcher->until_ns = now_ns + raft_max(NS_PER_MS, batcher->round_ns / 4);
     }
-    /* A batch normally waits to fill up, and for the previous batch to
-     * complete. Stop waiting at the deadline. If batches are very slow, skip
-     * the wait, which could double a request's latency. */
+    /* Past the deadline, start the next batch even if it is small or another is
+     * in flight.
+     *
+     * Never wait at all if a batch takes LONG_ROUND_NS or more. That suggests a
+     * slow network rather than a slow disk, so batching would only add
+     * delay. */
     if (now_ns >= batcher->until_ns || batcher->round_ns >= LONG_ROUND_NS) {
         batcher->wanted = 1;
         return 1;

@@ -32,10 +32,12 @@ struct batcher {
 /* Records that a batch of `count` requests is now in flight. */
 void batcher_start(struct batcher *batcher, size_t count, uint64_t now_ns);
 
-/* Returns how many requests must be queued before the next batch starts, or
- * SIZE_MAX if the previous batch must complete first. */
+/* The leader handles writes and reads in batches, which share one round of
+ * messages. Returns how many requests should be queued before the next batch
+ * starts, or SIZE_MAX if the batch in flight must finish first. */
 size_t batcher_target_size(struct batcher *batcher,
-                           /* True if the previous batch has completed. */
+                           /* True if every write or read that was started
+                            * earlier has succeeded or failed. */
                            bool decided,
                            /* The number of requests that are queued now. */
                            size_t waiting, uint64_t now_ns);

@@ -17,13 +17,13 @@
  * event loop time to report whether the request took effect. */
 #define GRACE_NS (200 * NS_PER_MS)
 
-/* New writes wait once this many bytes of writes are in progress. A follower
- * forwards writes through the same send queue as its Raft messages, and must
- * not fill that queue. */
+/* Limits the total size of unfinished writes; at the limit, all new requests
+ * wait. Otherwise a follower's forwarded writes could fill its connection to
+ * the leader, leaving no room for Raft messages. */
 enum {
-    /* The send queue (max_queue_bytes in net/net.h) must hold this many bytes
-     * plus one maximum-size write, because the last write admitted can
-     * overshoot the limit. */
+    /* A peer's send queue (max_queue_bytes in net/net.h) must hold WINDOW_BYTES
+     * plus one maximum-size write. The extra room is needed because we check
+     * the total before adding each write. */
     WINDOW_BYTES = 4 << 20
 };
 
@@ -228,9 +228,9 @@ static void collect(struct call *call, char *answer)
  * calls->lock. */
 static void submit_backlog(struct calls *calls)
 {
-    /* A follower can forward only FORWARDED_MAX requests to the leader at once.
-     * A leader obeys the limit too, since it may be a follower by the time it
-     * handles these requests. */
+    /* A follower can forward only FORWARDED_MAX requests at once, so the rest
+     * stay in the backlog. A leader obeys this limit too, because it may step
+     * down at any time. */
     while (calls->backlog.first != NULL && calls->in_server < FORWARDED_MAX &&
            calls->bytes_in_server < WINDOW_BYTES) {
         struct call *call = calls->backlog.first;

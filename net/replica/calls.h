@@ -35,8 +35,9 @@ struct calls {
      * they need no lock. */
     struct request_queue *request_queue;
     uint32_t timeout_ms;
-    /* The pipe that the program polls. It is readable while a result or a
-     * change notification is waiting to be collected. */
+    /* The pipe behind replica_event_fd(), which the application polls. It is
+     * readable while an event is waiting: a finished request, a new leader, or
+     * newly applied entries. */
     struct net_wake_fds pipe;
 
     /* Protects the fields below, and every struct call. */
@@ -98,10 +99,12 @@ enum replica_result calls_run(struct calls *calls,
 /* Checks the server's latest status for a new leader or newly applied entries,
  * in order to notify the application. Runs on the event loop thread. */
 void calls_on_status(struct calls *calls, const struct server_status *status);
-/* Ends timed-out requests, and moves waiting requests to the server's request
- * queue. Also wakes the application if it has results to collect. The event
- * loop thread calls this after each iteration, and once more after the server
- * stops. */
+/* Ends timed-out requests, and passes requests from calls->backlog to the
+ * server if it now has room. Also wakes the application if it has results to
+ * collect.
+ *
+ * The event loop thread calls this after each iteration, and once more after
+ * the server stops. */
 void calls_poll(struct calls *calls);
 
 #endif

@@ -17,9 +17,9 @@
 /* How often to measure free space while this server is not writing to disk.
  * During writes, the storage layer measures it anyway. */
 #define IDLE_NS (1000 * NS_PER_MS)
-/* When the leader's disk fills, the followers' disks are probably full too, as
- * they store the same data. The leader rejects writes for this long, until
- * their reports can arrive. */
+/* After its own disk fills, the leader assumes for this long that the
+ * followers' disks are full too. They store the same data, but need time to
+ * tell the leader that they are full. */
 #define PEER_REPORT_NS (1000 * NS_PER_MS)
 
 /* ---- This server's disk -------------------------------------------------- */
@@ -171,9 +171,9 @@ static void check_disks(struct server *server)
         quorum_lacks_space(server, names, sizeof names);
     status->disk_full_reason[0] = '\0';
     if (disk_space->rejects_writes) {
-        /* The error message suggests deleting data only if the state machine
-         * has an adds_data() callback. Without it, we cannot recognize
-         * deletions, and so reject them like any other write. */
+        /* Disks are full, so tell clients how to make room. Suggest deleting
+         * data only if the state machine has an adds_data() callback. Without
+         * it, we reject deletions like any other write. */
         snprintf(status->disk_full_reason, sizeof status->disk_full_reason,
                  "no room on the disk of %s: %sfree up disk space there", names,
                  server->machine.adds_data != NULL ? "delete data, or " : "");
@@ -219,9 +219,8 @@ bool disk_space_reject_write(struct server *server, struct request *request)
     struct disk_space *disk_space = &server->disk_space;
 
     disk_space->admitted_bytes += params->command_bytes;
-    /* A burst of writes could fill the disk before the next periodic check, so
-     * also check after every 1 MiB. MIN_GAIN_BYTES is reused here only because
-     * it has that size. */
+    /* A burst of writes could fill the disk before the next periodic check. So
+     * also check the free space after every 1 MiB of client writes. */
     if (disk_space->admitted_bytes > MIN_GAIN_BYTES) {
         check_disks(server);
     }
@@ -242,9 +241,8 @@ bool disk_space_wants_snapshot(const struct server *server, uint64_t grown)
     const uint64_t old_bytes = server->snapshots.file_bytes;
 
     if (server->disk_space.is_over_quota) {
-        /* Our disk quota is used up, so take a snapshot in order to delete old
-         * log files. We cannot check first that it will fit, because the
-         * reported free space ignores quotas. */
+        /* Our disk quota is used up. Try a snapshot anyway, although writing it
+         * may fail. If it succeeds, we can delete old log files. */
         return true;
     }
     if (server->disk_space.state == DISK_SPACE_OK) {

@@ -56,8 +56,9 @@ const char *disk_space_stall_reason(const struct server *server);
 bool disk_space_reject_write(struct server *server, struct request *request);
 
 /* Returns true if disk space is short, and taking a snapshot now would free
- * some by replacing older log and snapshot files. `grown` is the number of
- * bytes logged since the previous snapshot. */
+ * some by replacing older log and snapshot files. Always returns true if the
+ * disk quota is used up. `grown` is the number of bytes logged since the
+ * previous snapshot. */
 bool disk_space_wants_snapshot(const struct server *server, uint64_t grown);
 
 #endif

@@ -95,9 +95,10 @@ void server_on_message(struct server *server,
         }
         break;
     case RAFT_INSTALL_SNAPSHOT_RESULT:
-        /* Handle a follower's reply without advancing Raft's clock. Otherwise
-         * we might step down as leader for lack of replies, just before reading
-         * this one. */
+        /* For most messages we advance Raft's clock first, but not for a
+         * follower's reply. After a pause of this process, the leader would
+         * otherwise step down for lack of replies, just before reading this
+         * one. */
         receive(server, message);
         snapshots_on_reply(server, message);
         break;
@@ -183,16 +184,16 @@ static bool accepts_requests(struct server *server)
 {
     char reason[1];
 
-    /* A new cluster may be an accidental duplicate, for example if one backup
-     * was restored twice. Keep requests queued while we check, because two
-     * copies that both accept writes would diverge. */
+    /* If we have just created or restored our cluster, it may duplicate one
+     * that is already running. Keep requests queued for a moment, while we look
+     * for that other cluster. */
     if (self_bootstrap_in_grace_period(server) ||
         clones_in_grace_period(server)) {
         return false;
     }
-    /* A mistake, such as restoring one backup on two machines, can create two
-     * clusters instead of one. Their data would diverge, so one must reject all
-     * requests. membership/clones.h explains which one. */
+    /* Reject all requests if our cluster is an accidental duplicate, and the
+     * other cluster should serve. Otherwise their data would diverge. In
+     * membership/, clones.h and self_bootstrap.c describe the two causes. */
     if (join_must_yield(server, reason, sizeof reason)) {
         reject_requests(server, request_queue_take_all(server->request_queue));
         return false;
@@ -243,8 +244,9 @@ static uint32_t wait_ms(const struct server *server)
     }
     if ((server->batcher.count > 0 && server->pending.count == 0) ||
         (server->reads.batcher.count > 0 && server->reads.rounds == 0)) {
-        /* A batch of writes or reads has just completed. Do not sleep, so that
-         * the next batch can start at once. */
+        /* A batch of writes or reads has just completed, so do not sleep.
+         * Requests may have queued up for the next batch without waking the
+         * event loop. */
         return 0;
     }
     if (server->writes != NULL || server->reads.idle_since_ns != 0 ||

@@ -20,12 +20,14 @@ enum {
     /* Size of the fixed part of the leader's reply: the header, the request's
      * outcome (1 byte) and the leader's last applied index (8 bytes). */
     ANSWER_BYTES = HEADER_BYTES + 9,
-    /* Size of the header of a NOTE_WITH_POLICY request. It holds the common
-     * header, a hash of the follower's access rules (8 bytes), and the request
-     * type (1 byte). The leader checks that its own rules match. */
+    /* Size of the longer header that raftd's requests use. After the usual
+     * HEADER_BYTES come a hash of the follower's access tokens and size limits
+     * (8 bytes), and the request type (1 byte). See "Forwarded requests" in
+     * docs/protocol.md. */
     POLICY_HEADER_BYTES = HEADER_BYTES + 9,
     /* Size of an encoded struct apply_result: the state machine's result code
-     * (4 bytes) and a log index (8 bytes). */
+     * (4 bytes) and a log index (8 bytes). Only replies to NOTE_WITH_POLICY
+     * requests include it. */
     APPLY_RESULT_BYTES = 4 + 8
 };
 enum {
@@ -137,9 +139,9 @@ static void send_to_leader(struct server *server, struct forwarded_request *f,
     free(message);
 }
 
-/* Reports `outcome` to the client of a forwarded request, along with any result
- * from the leader. Unlike results_add(), this never forwards a failed request
- * again. */
+/* Ends a request that this follower may forward only once. The thread that
+ * submitted it receives `outcome`, and any result from the leader. Even after a
+ * failure, we do not resend the request. */
 static void end_attempt(struct server *server, struct forwarded_request *f,
                         enum request_outcome outcome)
 {
@@ -148,14 +150,12 @@ static void end_attempt(struct server *server, struct forwarded_request *f,
     results_add_forwarded(server, release_slot(server, f), outcome, &applied);
 }
 
-/* Returns true if the leader can be expected to reply to a request sent now.
- * That requires all of the following:
+/* Returns true if the leader can be expected to reply to a request sent now. It
+ * must be connected to us in both directions, and its protocol version must be
+ * at least NET_POLICY_VERSION.
  *
- * - We have a connection to the leader, and the leader has one to us for its
- *   reply.
- * - The leader's protocol version is new enough to decode the request.
- * - The cluster is not in joint consensus. A membership change might close the
- *   connection before the reply arrives. */
+ * Returns false during joint consensus, because the membership change might
+ * close the connection before the reply arrives. */
 static bool expects_reply(const struct server *server,
                           const struct raft_status *status)
 {
@@ -189,9 +189,9 @@ static void poll_attempt(struct server *server, struct forwarded_request *f,
         if (status->last_applied >= f->read_index) {
             end_attempt(server, f, REQUEST_DONE);
         } else if (now_ns >= f->retry_ns) {
-            /* The leader carried out our forwarded request, but we timed out
-             * waiting to catch up with its log. A read must fail, since our
-             * data is stale. A write is committed, so it succeeds. */
+            /* The leader has replied, but we did not apply its entries in time.
+             * A read must fail, because it is served from our own state, which
+             * is stale. A write is already committed, so it succeeds. */
             end_attempt(server, f,
                         is_read(f) ? REQUEST_NOT_LEADER : REQUEST_DONE);
         }
@@ -260,9 +260,9 @@ void forward_poll(struct server *server)
     for (struct forwarded_request *f = server->forwarded.oldest, *newer;
          f != NULL; f = newer) {
         newer = f->newer;
-        /* A request with a "policy" (a hash of access rules) is forwarded only
-         * once, because its caller does its own retries. We resend other
-         * requests when necessary. */
+        /* raftd's HTTP handlers do their own retries, so we forward their
+         * requests only once. We recognize them by a nonzero `policy` field.
+         * Other requests are resent when necessary. */
         if (has_policy(f)) {
             poll_attempt(server, f, &status, now_ns);
         } else {
@@ -378,9 +378,9 @@ static void reply(void *self, const struct request_result *result)
     raft_node_status(asked->server->node, &status);
     message[0] = NOTE_ANSWER;
     put_u64(message + 1, asked->id);
-    /* The reply format allows only the enum values up to REQUEST_STOPPING; a
-     * follower drops any other as invalid. The later values all mean "no
-     * effect", so send them as REQUEST_BUSY. */
+    /* A follower drops a reply whose outcome is above REQUEST_STOPPING in enum
+     * request_outcome. All such outcomes mean that the request had no effect,
+     * so send REQUEST_BUSY in their place. */
     message[HEADER_BYTES] =
         (uint8_t)(result->outcome <= REQUEST_STOPPING ? result->outcome
                                                       : REQUEST_BUSY);

@@ -3,8 +3,9 @@
  * forwarding.h - forwards writes and reads from a follower to the leader, over
  * the existing Raft connection. All functions run on the event loop thread.
  *
- * The leader replies with its last applied index. The follower waits until it
- * has applied that index too, so that the caller sees up-to-date state. */
+ * For both writes and reads, the leader replies with its last applied index.
+ * The follower waits until it has applied that index too, so that its clients
+ * see up-to-date state. */
 #ifndef NET_REPLICA_FORWARDING_H
 #define NET_REPLICA_FORWARDING_H
 
@@ -21,8 +22,9 @@ struct forwarded_request {
     /* The server that the request was sent to; RAFT_NO_SERVER while it waits to
      * be sent. */
     raft_server_id to;
-    /* When to stop waiting for the leader, and either resend the request or
-     * give up on it. */
+    /* The earliest time at which to send or resend the request. For a request
+     * that may be sent only once, this is instead the time at which to stop
+     * waiting. */
     uint64_t retry_ns;
     /* The log index that this follower must apply before answering the client,
      * so that the client sees no stale data. The leader sends it when the
@@ -52,11 +54,13 @@ struct forwarded {
 
 struct server;
 
-/* Takes ownership of a request and forwards it to the leader. Returns false if
- * that is impossible; the caller must then complete the request.
+/* Takes ownership of a request, which forward_poll() will send to the leader.
+ * Returns false if the request cannot be forwarded; the caller must then
+ * complete it.
  *
- * Requests are sent in order. A write that may have taken effect is never
- * resent. */
+ * Requests are normally sent in order, and resent if the leader changes. We
+ * never resend a write that may have taken effect, or a request with a nonzero
+ * `policy`. */
 bool forward_submit(struct server *server, struct request *request);
 /* Sends, retries, completes or times out the forwarded requests. Called once
  * per event loop iteration. */

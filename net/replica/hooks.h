@@ -21,9 +21,9 @@ struct server_hooks {
     /* Runs in each event loop iteration, before the server takes client
      * requests from its queue. */
     void (*before_iteration)(void *self);
-    /* Runs just before the event loop proposes client writes. For example, a
-     * newly elected leader can use it to restart the timers of client
-     * sessions. */
+    /* Runs just before the event loop proposes client writes, and so before
+     * admit_write(). For example, a newly elected leader can use it to restart
+     * the timers of client sessions. */
     void (*before_writes)(void *self, uint64_t now_ns);
     /* Lets the program propose log entries of its own, after the clients'
      * writes. For example, a leader can propose an entry that tells all servers
@@ -42,17 +42,17 @@ struct server_hooks {
      * request, or add it to server.deferred for a retry in the next event loop
      * iteration. */
     bool (*admit_write)(void *self, struct request *request, uint64_t now_ns);
-    /* Returns a hash of this server's access rules, such as tokens and size
-     * limits; the default is 0. A leader accepts forwarded requests only from
-     * followers with the same hash, because it relies on their checks. */
+    /* Returns a hash of this server's access tokens and size limits; the
+     * default is 0. The leader trusts followers to check the requests that they
+     * forward. It therefore rejects those whose hash differs from its own. */
     uint64_t (*policy)(void *self);
     /* Renews a client session, once this server has confirmed that it is the
      * leader. The return value becomes request_result.result. */
     uint32_t (*renew_session)(void *self, uint64_t session, uint64_t now_ns);
 
-    /* Should start checking whether the server at this HTTP address restored
-     * the same backup as we did, creating a rival cluster. Report the answer
-     * later, through clones_poll() (membership/clones.h). */
+    /* Tells the program to ask the server at this HTTP address whether it
+     * restored the same backup as we did. The program reports the answer later,
+     * through clones_poll() (membership/clones.h). */
     void (*probe_clone)(const char *http_address);
 
     /* ---- The Raft node --------------------------------------------------- */

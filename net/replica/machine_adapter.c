@@ -18,8 +18,8 @@
 
 enum {
     /* The format version: the first byte of every command and snapshot that
-     * this file encodes. The raftd server's formats use values below 128, so we
-     * never mistake its data for ours. */
+     * this file encodes. The key-value store in kv/ uses versions below 128, so
+     * its data cannot be mistaken for this library's. */
     VERSION = 0x81,
     /* Offset of the application's payload in a command. The version byte and a
      * timestamp come before it. */
@@ -266,8 +266,8 @@ struct held {
      * background thread to serialize. NULL if the application has no hold()
      * callback to make a copy. */
     void *view;
-    /* The serialized state, if no copy could be made for a background
-     * thread. */
+    /* Used if the application has no hold() callback. We then serialize its
+     * state into this buffer at once, before later writes can change it. */
     struct replica_file file;
 };
 

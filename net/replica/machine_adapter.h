@@ -42,8 +42,9 @@ struct machine_adapter {
     pthread_cond_t changed;
     /* Number of threads between replica_read() and replica_read_end(). */
     unsigned readers;
-    /* True while a write waits for the current readers of the state to finish.
-     * New readers must wait meanwhile. */
+    /* True while the event loop wants to change the state machine, but
+     * application threads are still reading it. New readers must wait
+     * meanwhile. */
     bool write_waits;
 };
 

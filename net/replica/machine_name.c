@@ -54,9 +54,9 @@ bool machine_name_fits_directory(const char *name, const struct storage *s,
 int machine_name_record(const char *name, struct storage *s,
                         struct storage_error *error)
 {
-    /* If `name` is empty, do not let it overwrite the name stored with existing
-     * data. The stored name keeps other programs from using that data by
-     * mistake. */
+    /* A program that does not name its state machine must not erase the name
+     * stored with existing data. We compare that name at startup, to reject
+     * another program's data directory. */
     if (!is_set(name) && storage_identity(s)->cluster_id != 0) {
         return 0;
     }

@@ -5,7 +5,9 @@
  * directory.
  *
  * Each application may name its state machine, and the name is stored with the
- * data. The check is skipped if either name is missing (NULL or ""). */
+ * data. The check is skipped if either name is missing (NULL or ""). An
+ * operator can therefore add a name to a running cluster, one server at a
+ * time. */
 #ifndef NET_REPLICA_MACHINE_NAME_H
 #define NET_REPLICA_MACHINE_NAME_H
 
@@ -17,7 +19,7 @@ const char *machine_name_problem(const char *name);
 
 /* Checks that the data directory at `path` belongs to the state machine called
  * `name`. Returns false and fills in *error on a mismatch. Succeeds if either
- * the state machine or the directory is unnamed. */
+ * name is missing, or if the directory belongs to no cluster yet. */
 bool machine_name_fits_directory(const char *name, const struct storage *s,
                                  const char *path, struct storage_error *error);
 
@@ -32,7 +34,8 @@ int machine_name_record(const char *name, struct storage *s,
 uint32_t machine_name_tag(const char *name);
 
 /* Checks that the backup at `path` was written by the state machine called
- * `name`. Pass the machine_name_tag() value stored in the backup as `tag`.
+ * `name`. A backup stores only a checksum of the name; pass that checksum as
+ * `tag`.
  *
  * Returns false and fills in *error on a mismatch. The check is skipped if
  * there is no name, or `tag` is 0. */

@@ -2,10 +2,9 @@
  *
  * pending_writes.h - tracks proposed writes until their outcome is known.
  *
- * Suppose that a write is proposed at index 7 in term 2. It succeeds when that
- * very entry is applied. It fails when a different entry is applied at index 7.
- * It also fails when an entry from term 3 is applied at index 6, because no
- * term 2 entry can follow that one.
+ * A write succeeds when its own log entry is applied. It fails when a different
+ * entry is applied at its index. Terms never decrease along a log, so it also
+ * fails when an entry from a later term is applied at a lower index.
  *
  * Only the log decides the outcome, so a write can succeed after its leader has
  * stepped down. All functions run on the event loop thread. */
@@ -41,11 +40,9 @@ bool pending_reserve(struct pending_writes *p, size_t more);
 /* Appends a write. Space must have been reserved with pending_reserve(). */
 void pending_add(struct pending_writes *p, const struct pending_write *write);
 
-/* If the oldest pending write has now succeeded or failed, moves it to *write
- * and returns true. Pass the index and term of the entry just applied.
- *
- * A write can fail before its index is reached. For example, a term 2 write at
- * index 7 fails once a term 3 entry is applied at index 6. */
+/* Call this after applying the log entry with this index and term. If that
+ * entry decides the outcome of the oldest pending write, moves the write to
+ * *write and returns true. */
 bool pending_pop_decided(struct pending_writes *p, raft_index index,
                          raft_term term, struct pending_write *write);
 

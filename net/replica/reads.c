@@ -8,9 +8,9 @@
 
 enum {
     IDLE_BROADCAST_NS = 1000000,
-    /* The leader briefly waits for reads to pile up, so that they can share one
-     * round of heartbeats. Waiting is not worthwhile for a batch smaller than
-     * this. */
+    /* The leader delays reads to form a batch only if it expects at least this
+     * many, judging by the previous batch. For fewer reads, an extra round of
+     * heartbeats costs less than the delay. */
     FEW_READS = 8
 };
 
@@ -89,8 +89,9 @@ static void start_level(struct server *server, struct request **waiting,
         struct request *requests = end_group(reads, group);
 
         if (error == RAFT_EBUSY) {
-            /* Raft is busy. Put the requests back on the waiting list, to be
-             * retried later. */
+            /* The Raft core already has its maximum number of pending reads, so
+             * retry ours later. The waiting list is still empty, so this
+             * assignment loses nothing. */
             *waiting = requests;
             return;
         }
@@ -137,9 +138,9 @@ void reads_start(struct server *server, bool accepts_requests)
     while (accepts_requests && (count = add_batch(server, now_ns)) > 0) {
         batcher_start(&reads->batcher, count, now_ns);
         start_level(server, &reads->consistent, RAFT_READ_CONSISTENT);
-        /* If no heartbeat round is in flight, as in a single-server cluster,
-         * the next batch of reads has nothing to wait for. Reset the batcher so
-         * that it can start at once. */
+        /* New reads normally wait for the heartbeat round of the previous batch
+         * to end. But this batch left no round in flight, as in a single-server
+         * cluster. Forget the batch, so that new reads do not wait for it. */
         if (reads->rounds == 0) {
             reads->batcher = (struct batcher){0};
         }
@@ -166,9 +167,10 @@ void reads_broadcast_commit(struct server *server)
     } else if (is_awaited || now - reads->idle_since_ns >= IDLE_BROADCAST_NS) {
         reads->idle_since_ns = 0;
         reads->broadcast_index = status.commit_index;
-        /* Send the new commit index to the followers now. To trigger the
-         * heartbeats that carry it, submit a dummy linearizable read (section
-         * 8). */
+        /* Tell the followers the new commit index now, so that they can apply
+         * the last write. A linearizable read makes the leader send heartbeats,
+         * which carry that index. So submit a dummy read, and ignore its
+         * result. */
         server_check_step(server, raft_node_read(server->node, ++reads->last_id,
                                                  RAFT_READ_CONSISTENT));
     }

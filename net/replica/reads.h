@@ -6,6 +6,8 @@
  * 8). It normally does so with a round of heartbeats, which many reads can
  * share. A read that arrives during a round must wait for the next one.
  *
+ * A lease read skips the heartbeats while the leader's lease is valid.
+ *
  * All functions run on the event loop thread. */
 #ifndef NET_REPLICA_READS_H
 #define NET_REPLICA_READS_H
@@ -41,11 +43,12 @@ struct reads {
      * leadership for one group of reads. */
     size_t rounds;
     struct batcher batcher;
-    /* The commit index that reads_broadcast_commit() last announced. */
+    /* The last commit index that we sent to the followers in an extra round of
+     * heartbeats. Remembering it avoids a second round for the same index. */
     raft_index broadcast_index;
-    /* When the leader ran out of entries to commit. If it stays idle, it sends
-     * an extra heartbeat to announce its commit index. 0 if it is busy or has
-     * nothing to announce. */
+    /* The time at which the leader became idle, with its whole log committed.
+     * After a short delay, it sends the followers its commit index. 0 if the
+     * leader is busy or has already sent it. */
     uint64_t idle_since_ns;
 };
 
@@ -59,9 +62,12 @@ void reads_add(struct reads *reads, struct request *request);
  * `accepts_requests` is true. */
 void reads_start(struct server *server, bool accepts_requests);
 
-/* Announces a new commit index with one extra round of heartbeats, after the
- * leader has been idle for a millisecond. Otherwise the followers could not
- * apply the last write until the next regular heartbeat. */
+/* Announces a new commit index with one extra round of heartbeats. Otherwise
+ * the followers could not apply the last write until the next regular
+ * heartbeat.
+ *
+ * The leader first waits for one idle millisecond, unless it is handling a
+ * forwarded request. Another write would carry the index anyway. */
 void reads_broadcast_commit(struct server *server);
 
 /* Completes a group of reads once the Raft core reports whether this server was

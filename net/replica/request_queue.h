@@ -39,22 +39,21 @@ enum request_type {
     REQUEST_CHANGE_MEMBERS,
     /* Transfer leadership to the voter `to`. Done once that server leads. */
     REQUEST_TRANSFER,
-    /* Take a snapshot on this server now, whether or not it leads. Done once
-     * everything applied so far is in a durable snapshot. */
+    /* Take a snapshot on this server now, whether or not it leads. The request
+     * succeeds when a durable snapshot covers everything applied so far. */
     REQUEST_SNAPSHOT,
     /* Shut this server down cleanly. Works even before the server has joined a
      * cluster. Done when the process is about to exit. */
     REQUEST_STOP
 };
 
-/* How a request ended.
- *
- * The server updates its status before it completes a membership change or
- * leadership transfer, so the caller can build its response from that
- * status. */
+/* How a request ended. */
 enum request_outcome {
     /* The request succeeded. After a read request, the caller may now read the
-     * local state. For other requests, see enum request_type. */
+     * local state. For other requests, see enum request_type.
+     *
+     * After a membership change or leadership transfer, the server's published
+     * status (server_status.h) already shows the result. */
     REQUEST_DONE = 1,
     /* The request had no effect, because this server is not the leader.
      * request_result.leader_http gives the leader's address, if known. */
@@ -105,9 +104,9 @@ struct request_result {
 
 enum { REQUEST_MAX_MEMBERS = 9 };
 
-/* The kind of membership change. A change fails with REQUEST_CONFLICT if a
- * majority of the new members is unreachable, unless request_params.force is
- * set. */
+/* The kind of membership change. A change fails with REQUEST_CONFLICT if the
+ * leader cannot reach a majority of the resulting configuration, unless
+ * request_params.force is set. */
 enum request_change_kind {
     /* Replace the whole list of voters. Fails with REQUEST_CONFLICT while
      * another change is in progress. */
@@ -134,16 +133,19 @@ struct request_member {
  * along with the command or the member list. */
 struct request_params {
     enum request_type type;
-    /* The time after which the server may give up on this request; 0 for no
-     * deadline. A follower forwards only requests that have a deadline, because
-     * the leader might never reply. */
+    /* The request's deadline, by net_clock_ns(); 0 for none. After it, a write
+     * is no longer proposed, and a membership change stops waiting for new
+     * servers.
+     *
+     * A request without a deadline is never forwarded, because it could wait
+     * forever for a lost reply. */
     uint64_t until_ns;
     /* A hash of the access tokens and size limits that the caller checked this
      * request against; 0 if unchecked. The leader rejects a forwarded request
      * if its own hash differs.
      *
-     * Callers that set this also do their own retries, so the server forwards
-     * their requests only once. */
+     * Only raftd's HTTP handlers supply a hash. They also do their own retries,
+     * so a request with a hash is forwarded only once. */
     uint64_t policy;
     const uint8_t *command; /* the state machine command of a write */
     size_t command_bytes;
@@ -156,8 +158,8 @@ struct request_params {
     enum request_change_kind change;
     const struct request_member *members;
     size_t member_count;
-    /* Change the membership even if a majority of the new members is
-     * unreachable. */
+    /* Change the membership even if the leader cannot reach a majority of the
+     * resulting configuration. */
     bool force;
     /* True if the caller requests a snapshot in order to copy it as a
      * backup. */
@@ -187,8 +189,8 @@ void request_submit_and_wait(struct request_queue *request_queue,
                              uint64_t deadline_ns,
                              struct request_result *result);
 
-/* Receives the result of a queued request. Called exactly once, on the event
- * loop thread. */
+/* Receives the result of a queued request, on the event loop thread. Called
+ * exactly once, unless the request is withdrawn. */
 typedef void request_callback(void *self, const struct request_result *result);
 /* Creates a request for request_submit(), or returns NULL if out of memory. The
  * result will be passed to the callback `finish`. */
@@ -219,14 +221,15 @@ enum request_batch {
 /* Dequeues all requests as a linked list, or returns NULL if there are none.
  * Writes come last, and requests of the same kind stay in order of arrival. */
 struct request *request_queue_take_all(struct request_queue *request_queue);
-/* Dequeues everything except writes, linearizable reads and session renewals.
- * Returns a linked list, oldest first, or NULL if there are no such
- * requests. */
+/* Dequeues the requests that are not batched: lease reads, and administrative
+ * requests such as membership changes. Returns a linked list, oldest first, or
+ * NULL if there are none. */
 struct request *request_queue_take_others(struct request_queue *request_queue);
 /* Dequeues all requests of the kind `which` as a linked list. If fewer than
  * `at_least` are queued, takes none and returns NULL.
  *
- * Also makes `at_least` the queue length that next wakes the event loop. */
+ * From now on, new requests of this kind wake the event loop only when their
+ * number reaches `at_least`. */
 struct request *request_queue_take_batch(struct request_queue *request_queue,
                                          enum request_batch which,
                                          size_t at_least);

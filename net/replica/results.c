@@ -73,8 +73,8 @@ void results_add(struct server *server, struct request *request,
                  const struct apply_result *applied)
 {
     /* A write that a new leader overwrote had no effect, so we can safely
-     * resend it. Skip requests with an access-control hash (`policy`): those
-     * come from raftd's HTTP layer, which retries by itself. */
+     * resend it. But do not resend for raftd's HTTP handlers, which do their
+     * own retries. Their requests have a nonzero `policy`. */
     const bool repeats = outcome == REQUEST_SUPERSEDED &&
                          request_params_of(request)->policy == 0;
 
@@ -95,9 +95,9 @@ void results_add_forwarded(struct server *server, struct request *request,
                            const struct apply_result *applied)
 {
     if (request_params_of(request)->type == REQUEST_WRITE) {
-        /* We forwarded this write, so the leader counts its real outcome. Count
-         * it here as "not leader", or metrics summed over all servers would
-         * include that outcome twice. */
+        /* The leader's metrics already count this write's real outcome. To
+         * avoid counting that outcome twice, ours record only that the write
+         * reached a server that was not the leader. */
         server->status.counts.writes[REQUEST_NOT_LEADER]++;
     }
     buffer_result(server, request, outcome, applied);

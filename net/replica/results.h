@@ -43,8 +43,10 @@ struct results {
 struct server;
 
 /* Buffers the result of a read or a write. `applied` is the state machine's
- * result, or NULL if there is none. If the request failed only because another
- * server leads, tries to forward it to that leader instead. */
+ * result, or NULL if there is none.
+ *
+ * Exception: a request that failed only because we are not the leader is
+ * forwarded to the leader, if possible. Its result is then buffered later. */
 void results_add(struct server *server, struct request *request,
                  enum request_outcome outcome,
                  const struct apply_result *applied);

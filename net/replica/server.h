@@ -76,8 +76,8 @@ struct server_options {
     char peers[RAFT_MAX_VOTERS][ADDRESS_BYTES];
     size_t peer_count;
     size_t self_peer_index; /* this server's index in `peers` */
-    /* If true, guard against misconfigured peers. Each must run the same
-     * application as this server. To create a cluster, they must also list the
+    /* If true, guard against misconfigured peers. Their state machine names
+     * must not conflict with ours. To create a cluster, they must also list the
      * same initial servers. */
     bool checks_peers;
     /* The state machine's name, used to reject another program's data; "" if
@@ -197,11 +197,12 @@ int server_storage_exit_code(const struct storage_error *error);
  * the reason. */
 int server_open_directory(struct server *server);
 
-/* Makes this server's cluster permanent. Until then, a new single-server
- * cluster may erase its log to join another (switch_cluster.c).
+/* A server that is alone in a new cluster may still erase its log to join
+ * another cluster (membership/switch_cluster.c). This function forbids that for
+ * good, and records the decision on disk.
  *
- * Call this before accepting a write or adding a member. Exits the process if
- * the disk fails. */
+ * Call it before accepting a write or adding a member, so that neither can be
+ * lost. Exits the process if the disk fails. */
 void server_finalize_cluster_id(struct server *server);
 
 /* Checks the result of a raft_node_*() function, and returns true if it is
@@ -291,8 +292,9 @@ bool writes_apply(void *self, raft_index index, const struct raft_entry *entry,
 /* Call this after applying the entry with this index and term. Answers each
  * client whose write is now known to be applied or overwritten.
  *
- * `applied` is the state machine's result for that entry. It is NULL if we
- * installed a snapshot instead of applying the entry. */
+ * `applied` is the state machine's result for that entry, or NULL if we
+ * installed a snapshot instead. Writes whose index the snapshot covers may then
+ * get REQUEST_UNKNOWN. */
 void writes_on_applied(struct server *server, raft_index index, raft_term term,
                        const struct apply_result *applied, uint64_t now_ns);
 

@@ -12,9 +12,9 @@
 /* Limits on the number of outstanding requests. */
 enum {
     MAX_WAITING = 4096,
-    /* The limit when overload should delay requests instead of failing them
-     * (options->waits_when_busy). It is chosen to hold everything that all
-     * followers can forward at once. */
+    /* The larger limit on outstanding requests, for a server that makes writes
+     * wait under overload (options->waits_when_busy). It has room for
+     * everything that all followers can forward at once. */
     MAX_WAITING_WITH_BACKPRESSURE = RAFT_MAX_SLOTS * FORWARDED_MAX
 };
 
@@ -49,9 +49,9 @@ static int record_machine_name(struct server *server)
     return 0;
 }
 
-/* Fails if the data directory was written by a different application that uses
- * this library. We can tell because each data directory records the name of its
- * state machine. */
+/* Fails if the data directory records a different state machine name than ours,
+ * which means that another application wrote it. If the directory holds data,
+ * server_start() stores our name only after that data has loaded. */
 static int check_machine_name(struct server *server)
 {
     const struct server_options *options = server->options;

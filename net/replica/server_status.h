@@ -45,10 +45,10 @@ struct server_status {
     /* True if this server is alone in a cluster that holds no data, and so may
      * still abandon that cluster to join another. */
     bool may_switch_cluster;
-    /* Decides which cluster serves if one backup was restored twice
-     * (membership/clones.h). A "written" cluster, which has accepted a write,
-     * beats an "unwritten" one. NULL unless we are looking for such a
-     * duplicate. */
+    /* "written" if our cluster has accepted a write since it was restored from
+     * a backup, or else "unwritten". If the backup was restored twice, a
+     * written cluster is preferred (membership/clones.h). NULL unless we are
+     * looking for such a duplicate. */
     const char *clone_rank;
     /* The leader's Raft address; "" if unknown. */
     char leader_raft[RAFT_MAX_ADDRESS_BYTES];
@@ -69,13 +69,16 @@ struct server_status {
      * leader. */
     uint64_t lease_until_ns;
     /* True if this server is ready for clients. It must know a leader, have
-     * caught up since starting, and have a working disk. A server in an
-     * accidental duplicate cluster is not ready (membership/join.h). */
+     * caught up since starting, and have a working disk.
+     *
+     * Also false while we reject clients in favor of another cluster, for
+     * example because one backup was restored twice (membership/join.h). */
     bool ready;
     char not_ready_reason[STATUS_REASON_BYTES]; /* why `ready` is false */
-    /* True if this server's state machine may lack keys that clients have
-     * written. For example, a server that has just started has not applied the
-     * committed log yet. */
+    /* True if this server's state machine may lack data that clients have
+     * written. That is so after starting, until the server has caught up. It is
+     * also so while we reject clients in favor of another cluster
+     * (membership/join.h). */
     bool may_be_missing_data;
     /* The name that each member announced, in the order of config.members; ""
      * if unknown. */

@@ -31,10 +31,9 @@ static int transfer_leadership(struct server *server)
     if (raft_node_transfer(server->node, RAFT_NO_SERVER) == RAFT_OK) {
         log_event(LOG_INFO, "transferring leadership before shutdown");
     }
-    /* A leadership transfer ends this leader's read lease, its right to serve
-     * reads without contacting the followers. Publish that now, so that the
-     * client threads stop serving such reads before another server takes
-     * over. */
+    /* Starting the transfer ended our lease, which lets client threads serve
+     * reads without contacting the followers. Give those threads the new status
+     * now, so that they stop before another server becomes leader. */
     status_publish(server);
     while (is_transferring(server) && net_clock_ns() < until) {
         const int code = server_poll(server);

@@ -16,8 +16,8 @@
 int thread_condition_init(pthread_cond_t *condition);
 
 /* Like pthread_cond_wait(), but waits only until net_clock_ns() reaches
- * `until_ns`. Returns true if it waited at all, and false if the deadline had
- * passed before the call. Call it in a loop.
+ * `until_ns`. Returns false only if that time had passed before the call. A
+ * wait that times out still returns true, so call this in a loop.
  *
  * Changes to the wall clock have no effect, but a system suspend may lengthen
  * the wait. */

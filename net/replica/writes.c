@@ -105,9 +105,9 @@ static enum request_outcome propose_batch(struct server *server,
     }
     if (storage_identity(server->storage)->is_provisional &&
         is_leader(server)) {
-        /* This is the cluster's first write, so make the cluster permanent.
-         * Until now, this server was free to erase its log and join another
-         * cluster (membership/switch_cluster.c), which would lose the write. */
+        /* A server that is alone in an unused cluster has nothing to lose, so
+         * it may erase its log to join another cluster. Forbid that before the
+         * first write, which would otherwise be lost. */
         server_finalize_cluster_id(server);
     }
     error = raft_node_propose(server->node, batch->entries, batch->count,
@@ -168,10 +168,9 @@ static struct request *next_writes(struct server *server, uint64_t now_ns)
             request_queue_count(request_queue, REQUEST_BATCH_WRITES), now_ns));
 }
 
-/* Returns true while new writes must wait. A leader accepts no writes while it
- * transfers leadership (rule TR_1 in raft/rules.h). After this server steps
- * down, writes keep waiting until the new leader is known, for at most one
- * election timeout. */
+/* Returns true while new writes must wait for a leadership transfer (rule TR_1
+ * in raft/rules.h). The wait continues after we hand over, until we learn who
+ * the new leader is or one election timeout passes. */
 static bool waits_for_transfer(struct server *server, uint64_t now_ns)
 {
     struct batcher *batcher = &server->batcher;
@@ -233,9 +232,9 @@ void writes_poll(struct server *server, bool accepts_requests)
         return;
     }
     if (server->forwarded.count > 0 && is_leader(server)) {
-        /* We are now the leader, but may still hold writes that we queued for
-         * forwarding as a follower. On a leader, forward_poll() returns them to
-         * our own queue, ahead of newer writes. */
+        /* We may still hold writes that we meant to forward before we became
+         * leader. On a leader, forward_poll() moves those to server->deferred,
+         * so that we propose them before newer writes. */
         forward_poll(server);
     }
     struct request *first = server->deferred;

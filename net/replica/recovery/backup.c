@@ -54,8 +54,8 @@ int recovery_load_backup(const char *path,
 /* Creates a new cluster in the data directory, from a backup that is already
  * loaded into `machine`. Returns 0, or -1 with *error set.
  *
- * On entry, *of describes the backup. On return, it describes the new cluster's
- * first snapshot. */
+ * Pass the backup's metadata in the parameter `of`. It is overwritten with the
+ * metadata of the new cluster's first snapshot. */
 static int bootstrap(struct storage *s, const struct recovery_machine *machine,
                      const char *address, struct raft_snapshot *of,
                      struct storage_error *error)

@@ -15,7 +15,7 @@ static const struct file_ops *real_of(const void *self)
     return dry_run->real;
 }
 
-/* ---- Operations that change nothing, and so use the real files ----------- */
+/* ---- Read-only operations ------------------------------------------------ */
 
 static int dry_open_directory(void *self, const char *path)
 {

@@ -15,8 +15,9 @@
 
 struct dry_run_files {
     const struct file_ops *real;
-    /* True if a real run would have written the identity file, which holds the
-     * server and cluster ids. This shows that the data directory had none. */
+    /* True if the storage code tried to create the identity file (server and
+     * cluster ids) during the dry run. It does so only if the data directory
+     * has none. */
     bool wrote_identity;
 };
 

@@ -18,8 +18,8 @@
 
 struct server;
 
-/* A state machine into which a backup or a data directory is loaded while no
- * server is running. All its callbacks run on the calling thread. */
+/* The state machine that recovery uses to load a backup or a data directory. No
+ * server is running, so all its callbacks run on the calling thread. */
 struct recovery_machine {
     struct server_machine machine;
     /* The state machine's name, used to reject another program's data
@@ -29,9 +29,10 @@ struct recovery_machine {
      * entry. That happens if the data directory was written by a different
      * application, or by a newer version. */
     bool (*can_apply)(const struct raft_entry *entry);
-    /* Optional. Lets the state machine update any log indexes that it stores,
-     * because the recovered log restarts at a much higher `index`. Runs just
-     * before the state, passed as `held`, is saved. */
+    /* Optional. A recovered cluster's log jumps ahead to `index`, so that no
+     * old index is reused. This callback lets the state machine update the log
+     * indexes that it stores. It runs just before `held`, a copy of the state,
+     * is saved as the first snapshot. */
     void (*rebase)(void *held, raft_index index);
 };
 
@@ -47,8 +48,10 @@ struct recovery_directory {
  * stays readable even if a newer snapshot replaces it. Returns NULL and fills
  * in *error on failure.
  *
- * Any thread may call this. Call server_finalize_cluster_id() first, which
- * guarantees that the server keeps its storage open. */
+ * Any thread may call this, but the server's storage must stay open meanwhile.
+ * A server closes its storage when it stops, or when it switches to another
+ * cluster. One way to rule out a switch is to first complete a REQUEST_SNAPSHOT
+ * with is_backup set. */
 struct snapshot_file_reader *recovery_open_backup(struct server *server,
                                                   struct storage_error *error);
 

@@ -3,8 +3,9 @@
  * seed_snapshot.c - writes the first snapshot of a cluster that is recovered
  * from an old cluster's data.
  *
- * The new cluster never reuses an old log index. Clients use indexes as version
- * numbers, so two different values could otherwise get the same version. */
+ * Clients use log indexes as version numbers, and may have seen entries that
+ * were lost. The new log therefore starts above every old index, so that no
+ * version number is used twice. */
 #include "net/replica/recovery/seed_snapshot.h"
 
 #include <stdio.h>
@@ -17,8 +18,9 @@
 int seed_snapshot_choose_index(raft_index last, raft_index *index,
                                struct storage_error *error)
 {
-    /* A timestamp makes a huge log index, but JSON clients can still read it: a
-     * double holds it exactly until the year 2255. */
+    /* Start the new log at the current time in microseconds, which is above
+     * every old index. JSON clients store numbers as doubles, which hold such
+     * an index exactly until the year 2255. */
     *index = net_time_us();
     if (*index > last) {
         return 0;

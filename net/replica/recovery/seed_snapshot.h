@@ -10,11 +10,12 @@
 
 #include "net/replica/recovery/recovery.h"
 
-/* Chooses the *index at which a recovered cluster's log starts: the current
- * time in microseconds, so that no old index is reused.
+/* Chooses the *index at which a recovered cluster's log starts. It must be
+ * above every old index, even a lost one, so we use the current time in
+ * microseconds.
  *
- * Returns 0, or -1 with *error set if that does not exceed `last`, the old
- * log's last index. */
+ * `last` is the last index in the recovered data. Returns 0, or -1 with *error
+ * set if the clock is too far behind to give a higher index. */
 int seed_snapshot_choose_index(raft_index last, raft_index *index,
                                struct storage_error *error);
 
@@ -24,10 +25,10 @@ int seed_snapshot_choose_index(raft_index last, raft_index *index,
 int seed_snapshot_write(struct storage *s,
                         const struct recovery_machine *machine,
                         const char *address,
-                        /* Set last_index to the last index of the recovered
-                         * data, and last_term to the term that the snapshot
-                         * should have. On return, describes the snapshot that
-                         * was written. */
+                        /* The caller sets last_index to the last index of the
+                         * recovered data, and last_term to the term for the
+                         * snapshot. On return, this describes the new
+                         * snapshot. */
                         struct raft_snapshot *of, struct storage_error *error);
 
 #endif

@@ -83,9 +83,9 @@ static int load(struct survivor *survivor)
     if (storage_load(survivor->storage, &survivor->start, error) == 0) {
         return read_loaded(survivor);
     }
-    /* This particular error means that an earlier recovery was interrupted (see
-     * storage.h). Resume it, keeping the cluster id that it had already
-     * stored. */
+    /* storage_load() returns STORAGE_EIO with no errno if an earlier recovery
+     * was interrupted. That recovery had already stored the new cluster's id,
+     * so resume with the same id. */
     if (error->problem == STORAGE_EIO && error->errno_value == 0) {
         survivor->state->is_unfinished = true;
         return begin_and_load(survivor, survivor->state->identity.cluster_id);
@@ -182,9 +182,9 @@ int recovery_examine(const struct recovery_directory *directory,
 
 /* ---- Creating the new cluster -------------------------------------------- */
 
-/* Writes the new cluster's state: a snapshot, a new term, and an empty log. The
- * snapshot holds all surviving data, and lists this server as the only voter.
- * Returns 0, or -1 with the error set. */
+/* Rewrites the data directory as a single-server cluster, after the old cluster
+ * lost its majority. Saves the state machine as a snapshot, starts a new term,
+ * and empties the log. Returns 0, or -1 with the error set. */
 static int write_all(const struct survivor *survivor,
                      const struct recovery_machine *machine,
                      const char *address)
@@ -221,8 +221,10 @@ static int create_cluster(struct survivor *survivor,
 {
     const struct recovered_state *state = survivor->state;
     /* The recovered cluster needs a new id, so that the old cluster's servers
-     * cannot talk to it. If an earlier recovery was interrupted, keep the id
-     * that it chose. */
+     * cannot talk to it. We derive it from the old id, so that clusters
+     * recovered from the same data can recognize each other.
+     *
+     * If an earlier recovery was interrupted, keep the id that it chose. */
     const uint64_t cluster_id = state->is_unfinished
                                     ? state->identity.cluster_id
                                     : clone_id_new(state->identity.cluster_id);

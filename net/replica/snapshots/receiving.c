@@ -20,11 +20,13 @@ static bool can_queue_chunk(const struct server *server)
            MAX_QUEUED_BYTES;
 }
 
-/* Cuts short the transfer of a snapshot that we failed to store. Builds in
- * *rest, and returns, a fake chunk that reaches the end of the file.
+/* Stops the leader from sending the rest of a snapshot that we failed to store.
+ * Copies the chunk to *rest, overstates its length so that it reaches the end
+ * of the file, and returns `rest`.
  *
- * Our own Raft core acknowledges the fake chunk, so the leader stops sending.
- * Nothing is stored or reported as installed. */
+ * Our Raft core only counts the bytes, so it tells the leader that all have
+ * arrived. Later, snapshots_retry_poll() resets that count, and the leader
+ * starts over. */
 static const struct raft_message *
 claim_remaining_bytes(const struct raft_message *message,
                       struct raft_message *rest)
@@ -53,9 +55,10 @@ snapshots_filter_chunk(const struct server *server,
     if (!can_queue_chunk(server)) {
         return NULL;
     }
-    /* If storing this snapshot has already failed, its remaining chunks are
-     * useless. Give our Raft core a fake last chunk. The leader then hears "all
-     * bytes received", though not "installed", and stops sending. */
+    /* If we have already failed to store this snapshot, its remaining chunks
+     * are useless. Pretend that they have all arrived, so that the leader has
+     * nothing left to send. After a delay, snapshots_retry_poll() restarts the
+     * transfer. */
     return chunk->offset < chunk->file_bytes &&
                    snapshot_retry_waits_for(&server->snapshots.retry, &id)
                ? claim_remaining_bytes(message, rest)
@@ -70,8 +73,11 @@ void snapshots_store(void *self, const struct raft_install_snapshot *chunk)
 
     if (snapshot_retry_waits_for(&s->retry, &id)) {
         /* Storing an earlier part of this snapshot failed, so drop this chunk
-         * too. Do not read its bytes: it may be a fake from
-         * claim_remaining_bytes(), whose byte_count exceeds its buffer. */
+         * too.
+         *
+         * Do not read the chunk, because that could overrun its buffer. To make
+         * the leader stop sending, claim_remaining_bytes() may have overstated
+         * byte_count. */
         return;
     }
     if (chunk->offset == 0) {
@@ -144,9 +150,9 @@ void snapshots_on_stored(struct server *server,
 {
     struct snapshots *s = &server->snapshots;
 
-    /* The snapshot is stored, so reset the retry backoff. But storing runs in
-     * the background, and a newer transfer may have failed meanwhile. In that
-     * case, keep its scheduled retry. */
+    /* We stored a snapshot, so forget earlier failures to store one. The
+     * exception is a newer snapshot that failed while we were writing this one.
+     * We must still ask the leader to resend that. */
     if (!s->retry.waits) {
         s->retry = (struct snapshot_retry){0};
     }

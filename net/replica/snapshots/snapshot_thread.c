@@ -16,8 +16,8 @@
 enum { MAX_RESULTS = 8 };
 
 struct snapshot_thread {
-    /* Everything that the snapshot thread needs to run its jobs, such as the
-     * state machine's callbacks and the file being received. */
+    /* The state that the snapshot thread uses to write and load snapshots. It
+     * includes the unfinished file of a snapshot that the leader is sending. */
     struct snapshot_worker work;
     void (*wake)(void *self);
     void *self;

@@ -5,8 +5,8 @@
  * writes to the Raft log.
  *
  * The event loop queues jobs, which run in order, and later collects their
- * results. Only the event loop thread calls the snapshot_thread_*()
- * functions. */
+ * results. Only the event loop thread calls the snapshot_thread_*() functions,
+ * unless a comment says otherwise. */
 #ifndef NET_REPLICA_SNAPSHOTS_SNAPSHOT_THREAD_H
 #define NET_REPLICA_SNAPSHOTS_SNAPSHOT_THREAD_H
 
@@ -76,7 +76,8 @@ size_t snapshot_thread_bytes_written(struct snapshot_thread *thread);
 bool snapshot_thread_store(struct snapshot_thread *thread,
                            const struct raft_install_snapshot *chunk);
 
-/* Queues a job that verifies the newest snapshot file. */
+/* Queues a job that verifies the newest snapshot file. Any thread may call
+ * this. */
 bool snapshot_thread_check(struct snapshot_thread *thread);
 
 /* Closes a snapshot file on the snapshot thread; accepts NULL. Closing a large
@@ -98,8 +99,8 @@ bool snapshot_thread_next_result(struct snapshot_thread *thread,
 void *snapshot_read_newest(struct storage *storage,
                            const struct server_machine *machine,
                            struct storage_error *error);
-/* Like snapshot_read_newest(), but loads the state from an already open
- * snapshot file. */
+/* Loads the state from an open snapshot file, and returns it for the caller to
+ * install or discard. Returns NULL and sets *error on failure. */
 void *snapshot_read_body(struct snapshot_file_reader *reader,
                          const struct server_machine *machine,
                          struct storage_error *error);

@@ -49,8 +49,9 @@ int snapshots_open(struct server *server, const struct raft_snapshot *newest)
         }
         s->file_bytes = newest->byte_count;
     }
-    /* Count the log that was loaded at startup as growth since the last
-     * snapshot. Otherwise every restart would postpone the next snapshot. */
+    /* A snapshot is due once enough bytes have been added to the log. Count the
+     * entries loaded at startup toward that amount, or every restart would
+     * postpone the next snapshot. */
     s->wal_bytes_at_newest =
         snapshots_wal_bytes_written(server) - loaded_bytes(server);
     s->thread = snapshot_thread_start(server->storage, &server->machine,

@@ -35,9 +35,9 @@ struct snapshots_peer {
     struct snapshot_id of;
     /* True once the follower has acknowledged every byte of the snapshot. */
     bool has_all;
-    /* A follower that asks for the same snapshot again may have found it
-     * corrupt. The leader then verifies its file and logs a warning. This
-     * backoff limits how often. */
+    /* Limits how often the leader logs a warning and verifies its own snapshot
+     * file. It does both when this follower asks again for a snapshot that it
+     * had fully received. */
     struct snapshot_retry again;
 };
 
@@ -72,8 +72,9 @@ struct snapshots {
     /* A failed read of the snapshot file triggers a check of the whole file for
      * corruption. This backoff limits how often that check runs. */
     struct snapshot_retry recheck;
-    /* If rewriting a corrupt snapshot file fails, the next rewrite waits until
-     * this time. */
+    /* After a failure to write a snapshot, we wait until this time before
+     * rewriting a corrupt snapshot file with the same contents. A snapshot that
+     * includes newer entries need not wait for it. */
     uint64_t rewrite_ns;
     /* The lastIncludedIndex of a snapshot whose file was found to be corrupt; 0
      * if none. The file needs repair only if it is still our newest
@@ -124,12 +125,13 @@ uint64_t snapshots_wal_bytes_written(const struct server *server);
 
 /* ---- receiving.c -------------------------------------------------------- */
 
-/* Screens an incoming snapshot chunk, and returns the message to pass to Raft:
- * - normally, `message` itself;
- * - NULL if our disk is too far behind (the leader will resend the chunk);
- * - `rest`, filled with a fake last chunk, if storing this snapshot has already
- *   failed. Raft acknowledges it without installing anything, so the leader
- *   stops sending. */
+/* Screens an incoming snapshot chunk, and returns the message to pass to Raft.
+ * That is normally `message` itself. Returns NULL if our disk is too far
+ * behind; the leader will resend the chunk.
+ *
+ * If we have already failed to store this snapshot, returns an altered copy of
+ * `message` in the caller's buffer `rest`. The copy claims to hold all
+ * remaining bytes, so that the leader stops sending. */
 const struct raft_message *
 snapshots_filter_chunk(const struct server *server,
                        const struct raft_message *message,
@@ -148,8 +150,9 @@ void snapshots_on_stored(struct server *server,
 /* Logs a failure to store the leader's snapshot, and schedules a retry. */
 void snapshots_on_store_failed(struct server *server,
                                const struct snapshot_id *id, const char *error);
-/* Asks the leader again for a snapshot that we failed to store, if the retry
- * delay has passed. Never blocks; called once per event loop iteration. */
+/* Restarts the transfer of a snapshot that we failed to store, if the retry
+ * delay has passed. Our Raft core forgets the bytes received, which makes the
+ * leader resend them. Called once per event loop iteration. */
 void snapshots_retry_poll(struct server *server);
 
 /* ---- sending.c ---------------------------------------------------------- */

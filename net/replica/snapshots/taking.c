@@ -11,9 +11,9 @@ enum {
      * The delay is long, because the cause of the failure is unlikely to go
      * away soon. */
     REWRITE_S = 60,
-    /* We put off taking a new snapshot while a follower is downloading the
-     * current one. This factor limits how far the log may grow meanwhile,
-     * relative to its usual growth between snapshots. */
+    /* We put off a new snapshot while a follower is downloading the current
+     * one. The wait ends once the log has grown by this factor times
+     * (snapshot_log_bytes + the current snapshot's size). */
     SEND_GROWTH_FACTOR = 4
 };
 
@@ -52,9 +52,9 @@ static void start_snapshot(struct server *server)
     if (rewrite && !is_corrupt(server)) {
         return;
     }
-    /* While the disk quota is exceeded, the server keeps asking for snapshots
-     * in the hope of freeing space. Enforce a pause, or it would take them
-     * nonstop. */
+    /* While the disk quota is exceeded, a snapshot always counts as due,
+     * because it might free space. Delay the next one, or we would take
+     * snapshots nonstop. */
     if (server->disk_space.is_over_quota) {
         s->retry_ns = net_clock_ns() + RETRY_S * NS_PER_S;
     }
@@ -89,9 +89,10 @@ void snapshots_submit(struct server *server, struct request *request)
         return;
     }
     if (request_params_of(request)->is_backup || clones_is_restored(server)) {
-        /* The operator may rely on this snapshot as a backup, so make our
-         * cluster permanent. Otherwise a new single-server cluster may still
-         * erase its data to join another (membership/switch_cluster.c). */
+        /* A server that is alone in a new cluster may still be added to another
+         * cluster, which erases its files (membership/switch_cluster.c). Forbid
+         * that from now on, because the operator may be about to copy this
+         * snapshot as a backup. */
         server_finalize_cluster_id(server);
     }
     raft_node_status(server->node, &status);
@@ -179,9 +180,9 @@ static bool is_due(struct server *server)
         return false;
     }
     raft_node_status(server->node, &status);
-    /* Postpone the snapshot while a follower is receiving the previous one,
-     * because that transfer would have to start over. But do not let the log
-     * grow without limit meanwhile. */
+    /* A new snapshot replaces the current one, so a follower that is
+     * downloading it would have to start over. Wait for the download, unless
+     * the log has grown by several times the usual amount. */
     return !status.sending_snapshot ||
            grown > SEND_GROWTH_FACTOR * (min_growth + s->file_bytes);
 }

@@ -96,9 +96,9 @@ static bool may_be_missing_data(const struct server *server)
              join_must_yield(server, reason, sizeof reason)));
 }
 
-/* Returns false if the member names and addresses in server->status are
- * outdated. This call also marks them as current, so the caller must then
- * refresh them. */
+/* Returns true if the member names and addresses in server->status are up to
+ * date. After a false result, the caller must refresh them, because each change
+ * is reported only once. */
 static bool are_names_current(struct server *server)
 {
     struct last_reported *last_reported = &server->last_reported;
@@ -159,8 +159,8 @@ static void update_leader(struct server *server)
 }
 
 /* Returns the milliseconds since the last contact with a leader, or UINT64_MAX
- * if there was none. This function keeps its own record of that time, because
- * the Raft core reports it only while a leader is known. */
+ * if there was none. We remember when that contact happened, because the Raft
+ * core reports it only while a leader is known. */
 static uint64_t contact_ms(struct server *server)
 {
     const struct raft_status *raft = &server->status.raft;

@@ -28,9 +28,9 @@ struct last_reported {
     bool names_changed;
     raft_server_id published_leader;
     bool ready_once;
-    /* The index that this server must apply before it reports itself ready. It
-     * is 0 until the first nonzero leaderCommit arrives, and then keeps that
-     * value. */
+    /* The index that this server must apply before it reports itself ready.
+     * This is the first nonzero leaderCommit that it receives, or 0 before
+     * then. */
     raft_index ready_index;
     /* Time of the last contact with a leader; 0 if there was none. */
     uint64_t contact_ns;
@@ -48,9 +48,9 @@ void status_on_append_entries(struct server *server,
  * other threads may read the state machine without asking Raft. */
 uint64_t status_lease_until_ns(const struct server *server,
                                /* True if this server may still erase its state
-                                * machine to join another cluster. The function
-                                * then returns 0, so that no thread is reading
-                                * during the erase. */
+                                * machine to join another cluster. It then
+                                * reports no lease, so that no thread reads the
+                                * state during the erase. */
                                bool may_switch_cluster);
 /* Brings server.status up to date. */
 void status_refresh(struct server *server);
