@@ -77,9 +77,9 @@ static void capture_log(struct recording *recording, struct server_state *to,
             : unchanged_prefix_length(to, before, log_only_appended, server);
 
     if (before != NULL && same == before->entry_count) {
-        /* No entry has been removed or replaced since this log was last
-         * recorded. Save memory by sharing the array from that time: appending
-         * to it leaves the recorded entries intact. */
+        /* The log has only grown, so `to` can share the entry array of
+         * `before`. New entries do not affect `before`, which has its own entry
+         * count. */
         to->entries = before->entries;
         to->entry_capacity = before->entry_capacity;
     } else if (before != NULL && same == to->entry_count) {

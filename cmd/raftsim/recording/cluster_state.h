@@ -37,9 +37,9 @@ struct cluster_state_link {
 struct cluster_state {
     size_t event_count; /* the number of scenario events played so far */
     uint64_t time;      /* simulated time, in ticks */
-    /* Used to show how far the latest client write has got. The most recent
-     * event about that write is recording->sim_events[client - 1]. The value is
-     * 0 before the first write. */
+    /* Lets the UI show the latest client write. That write's result, or else
+     * its proposal, is recording->sim_events[client - 1]. 0 before the first
+     * write. */
     size_t client;
     size_t server_count;
     struct server_state *servers;
@@ -56,16 +56,17 @@ struct cluster_state {
 /* Returns a copy of the current state of `cluster`, or an empty state if
  * `cluster` is NULL.
  *
- * `started` says whether the scenario has started the cluster yet. Before that,
- * a server that is not running is recorded as "not started" instead of
- * "down". */
+ * Pass false for `started` while the scenario is still setting up its servers.
+ * They are then shown as "not started" instead of "down". */
 struct cluster_state cluster_state_capture(struct recording *recording,
                                            const struct cluster *cluster,
                                            bool started);
 
-/* Fills in now->messages with the messages in flight, oldest first. Messages
- * are numbered from 1 as they are sent, and only those numbered above `since`
- * are included. */
+/* Fills in now->messages with the messages that were in flight when `now` was
+ * captured, oldest first.
+ *
+ * Messages are numbered from 1 as they are sent. Only those numbered above
+ * `since` are included. */
 void cluster_state_find_messages(struct recording *recording,
                                  struct cluster_state *now, uint64_t since);
 
@@ -73,8 +74,8 @@ void cluster_state_find_messages(struct recording *recording,
  * shares log entries with the previous copy, `before`, which may be NULL. */
 struct server_state cluster_state_capture_server(
     struct recording *recording, const struct server_state *before,
-    /* The caller passes true for log_only_appended if no log entry has been
-     * removed or replaced since the state `before` was captured. */
+    /* True promises that the log has only grown since the previous copy was
+     * made. The old entries then need not be compared. */
     bool log_only_appended, const struct cluster_server *server,
     /* If false, a stopped server is shown as "not started" instead of
      * "down". */

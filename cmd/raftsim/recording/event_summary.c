@@ -102,8 +102,8 @@ static bool strings_equal(const char *a, const char *b)
     return a == b || (a != NULL && b != NULL && strcmp(a, b) == 0);
 }
 
-/* Adds the outcome of a Raft rule, such as "vote granted", to the summary. If
- * several servers had the same outcome, they share one item in the list. */
+/* Adds the outcome of a Raft rule, such as "vote granted", to the summary.
+ * Servers with the same outcome and the same explanation share one item. */
 static void add_rule(struct event_summary *event_summary,
                      const struct event_summary_rule *new)
 {

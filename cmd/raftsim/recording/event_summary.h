@@ -12,8 +12,8 @@
 
 struct event_summary_rule {
     enum raft_rule rule;
-    /* Many Raft rules have the form "if X, then do Y". True if the server found
-     * that X held, or if the rule has no "if". */
+    /* True if the server applied the rule. False if the rule says "if X, then
+     * do Y" and X did not hold. */
     bool taken;
     /* A sentence that explains the server's decision with concrete values, or
      * NULL. For example: "rejected: S4 has no entry 2." */

@@ -182,9 +182,9 @@ size_t narrate_event(struct recording *recording,
         arena_calloc(&recording->arena, 1, sizeof(*narration));
     const struct sim_event *sim_events = &recording->sim_events[event->first];
 
-    /* The simulator reports a client write only after the leader has handled
-     * it, and perhaps committed it. Describe new writes first, so that the text
-     * gives the cause before its effects. */
+    /* A client's write is recorded after its effects, such as a commit.
+     * Describe the writes before everything else, so that cause precedes
+     * effect. */
     for (size_t i = 0; i < event->count; i++) {
         if (sim_events[i].what == SIM_PROPOSED) {
             narrate_sim_event(narration, &sim_events[i]);

@@ -72,9 +72,8 @@ static void add_numbers(struct recording *recording, struct question *question,
 static void add_texts(struct recording *recording, struct question *question,
                       const char *field)
 {
-    /* Spare choices, for filling up a multiple-choice question. Each entry is a
-     * question's topic, such as a server's role, followed by three plausible
-     * values. */
+    /* Stock answers, used as wrong choices when a question has too few. Each
+     * row holds a topic, such as "role", and then three answers. */
     static const char *const possible[][4] = {
         {"role", "follower", "leader", "candidate"},
         {"read", "1", "pending", "refused"},
@@ -131,8 +130,9 @@ find_expect(const struct recording *recording)
     return NULL;
 }
 
-/* Fills in the correct answer and the remaining choices of a quiz question.
- * Called when the scenario reaches the `expect` line that checks the answer. */
+/* Finishes a multiple-choice question by adding the correct answer and some
+ * wrong ones. The correct answer is the current value of the field that the
+ * upcoming `expect` line tests. */
 static void complete_question(struct recording *recording,
                               struct question *question)
 {
@@ -148,9 +148,9 @@ static void complete_question(struct recording *recording,
         strcpy(right, "none");
     }
     if (question->answer_count > 2) {
-        /* A quiz question offers at most four choices. Keep only the first two
-         * collected so far, to leave room for the correct answer and a
-         * plausible wrong one. */
+        /* The choices so far are the servers' values from when the question was
+         * asked. Keep two, to leave room for the correct answer and one more
+         * choice. */
         question->answer_count = 2;
     }
     const char *const field = strchr(what, '.') + 1;
@@ -167,8 +167,7 @@ static void complete_question(struct recording *recording,
           sizeof(question->answers[0]), compare_answers);
     /* Find the correct answer's position among the choices, counted from 1. */
     while (strcmp(question->answers[question->right++], right) != 0) {
-        /* Empty loop body: the `while` condition itself advances to the correct
-         * answer. */
+        /* The loop condition does the counting. */
     }
     question->what = recording_strdup(recording, what);
     quiz_format_question(recording, question);

@@ -74,8 +74,8 @@ char quiz_answer_key(const struct question *question, size_t answer);
 /* Returns true if the scenario asks a question right after the given event. */
 bool quiz_is_asked_at(const struct recording *recording, size_t event);
 
-/* Returns true if event number `event` reveals the solution to a quiz question
- * that the user has answered. */
+/* Returns true if the UI should show a quiz solution after event number
+ * `event`. A solution is shown only if the user has answered its question. */
 bool quiz_is_revealed_at(const struct recording *recording, size_t event);
 
 #endif

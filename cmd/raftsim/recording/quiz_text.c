@@ -10,8 +10,8 @@
 
 #include "cmd/raftsim/recording/recording.h"
 
-/* The sentence templates for quiz questions and their solutions. There is one
- * row for each field of a server that a quiz can ask about (see expect.h). */
+/* Sentence templates for quiz questions and their solutions. Each row is for
+ * one part of a server's state, such as its role or term (see expect.h). */
 static const struct {
     const char *field;
     const char *prompt_text;
@@ -56,8 +56,8 @@ static const struct {
     const char *field;
     const char *answer;
     const char *says;
-    /* The sentence that the quiz shows as its solution if `answer` is correct.
-     * If NULL, the quiz uses its usual sentence for this field. */
+    /* The solution to show when this row's answer is the correct one. If NULL,
+     * the normal template from fields[] is used. */
     const char *solution_text;
 } answers[] = {
     {"role", "leader", "a leader", NULL},

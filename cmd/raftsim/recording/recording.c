@@ -172,8 +172,8 @@ static bool is_spontaneous(const struct sim_event *step)
         const enum raft_rule rule = step->rules[i].rule;
 
         if (rule == ALL_2) {
-            /* Rule ALL_2 checks the term of an incoming message. So the server
-             * was reacting to a message, and did not act spontaneously. */
+            /* The server evaluated rule ALL_2 (compare the terms). Only an
+             * incoming message causes that. */
             return false;
         }
         if (step->rules[i].taken &&
@@ -310,8 +310,9 @@ static void record_leader_change(struct recording *recording,
             .term = term};
 }
 
-/* Returns true if the event proposes a client write, or reports the result of
- * the most recent write. A late result of an older write does not count. */
+/* Returns true if `sim_event` is a new client write, or the result of the
+ * latest write. The web UI shows only the latest write, so late results of
+ * older ones do not count. */
 static bool concerns_latest_write(struct recording *recording,
                                   const struct sim_event *sim_event)
 {
@@ -321,9 +322,9 @@ static bool concerns_latest_write(struct recording *recording,
             : NULL;
 
     if (event != NULL && event->verb == SCENARIO_PUT) {
-        /* Remember the latest write command (`put`). Keep a copy, because the
-         * array of commands may move when the user adds a command to the
-         * scenario. */
+        /* Keep a copy of the `put` command, because the loop below compares
+         * pointers to its arguments. scenario_extend() may overwrite the
+         * original with a newly parsed version. */
         recording->put = *event;
     }
     for (size_t i = 0;

@@ -51,8 +51,8 @@ struct recording_message {
  * leader. */
 struct leader_change {
     size_t event; /* the number of the scenario event, counted from 1 */
-    /* A scenario event such as `run 50` lasts many ticks. This is how many of
-     * them had passed when the leadership changed. */
+    /* The ticks from the start of the scenario event until the server gained or
+     * lost leadership. An event such as `run 50` lasts many ticks. */
     uint64_t ticks;
     size_t server_index;
     raft_term term;
@@ -99,9 +99,8 @@ struct recording {
     size_t sim_event_capacity;
     size_t message_capacity;
     size_t leader_change_capacity;
-    /* A 1-based index into sim_events, or 0 if no client has written yet. It
-     * locates the result of the latest client write or, until there is a
-     * result, the write's proposal. */
+    /* Locates the latest client write. That write's result, or else its
+     * proposal, is sim_events[client - 1]. 0 before the first write. */
     size_t client;
     /* The most recent scenario line that sent client writes. */
     struct scenario_event put;
@@ -111,8 +110,8 @@ struct recording {
     /* The scenario line that holds the answer to the current quiz question,
      * such as `expect S1.commit=2`. */
     const struct scenario_event *awaited_expect;
-    /* A quiz question takes its answer from the scenario's next `expect` line
-     * (see quiz.h). True if the last question has no such line yet. */
+    /* True if the last quiz question has no `expect` line to supply its answer.
+     * The user may still append that line to the scenario. */
     bool has_open_question;
     const struct raft_message *last_received[CLUSTER_MAX_SERVERS];
     struct {
@@ -128,10 +127,11 @@ struct recording {
  * with recording_free(). Never returns NULL. The `result` field says whether
  * the scenario succeeded. */
 struct recording *recording_create(const struct scenario *scenario);
-/* Lets the scenario's final `run` command continue for `ticks` more ticks, and
- * records what happens. Does nothing if the scenario has failed.
+/* Simulates and records `ticks` more ticks, as if the scenario's last event had
+ * lasted longer. Does nothing if the scenario has failed.
  *
- * The scenario must end with a command of the form `run TICKS delay=DELAY`. */
+ * That event must be `run N delay=D` (run for N ticks, with message delay
+ * D). */
 void recording_advance(struct recording *recording, uint64_t ticks);
 /* Plays and records the lines that have been added to the scenario since it was
  * last played. */

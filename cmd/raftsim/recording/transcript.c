@@ -122,9 +122,9 @@ static size_t print_wrapped(FILE *out, size_t column, const char *text)
     return column;
 }
 
-/* Returns the servers that checked the same Raft rule as rules[i], with the
- * same outcome. Returns the empty set if rules[i] repeats an earlier element,
- * so that nothing is printed twice. */
+/* Returns all servers that evaluated the Raft rule in rules[i] with the same
+ * outcome. If that rule and outcome also occur before index i, returns the
+ * empty set, so that they are printed only once. */
 static server_set servers_of(const struct event_summary *event_summary,
                              size_t i)
 {
@@ -144,8 +144,8 @@ static server_set servers_of(const struct event_summary *event_summary,
 }
 
 /* Prints the Raft rules that each server evaluated, as in "S1,S2 Fig2:AE.4"
- * (Figure 2, AppendEntries, step 4). A trailing '-' means that the rule's
- * condition was false. */
+ * (Figure 2, AppendEntries, step 4). For a rule of the form "if X, then do Y",
+ * a trailing '-' means that X was false. */
 static void print_rule_tags(FILE *out,
                             const struct event_summary *event_summary)
 {

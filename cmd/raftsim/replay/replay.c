@@ -62,18 +62,18 @@ static size_t choose_next_server(const struct replay *replay,
     for (size_t s = 0; s < replay->server_count; s++) {
         uint64_t us = next[s].time_us + next[s].clock_lag_us;
 
-        /* A message must be sent before it is received. If this server is about
-         * to receive a message that its sender has yet to send, postpone the
-         * event by giving it a huge timestamp. */
+        /* A message must be sent before it is received. The earliest timestamp
+         * is replayed first, so give an arrival a huge timestamp until its
+         * message has been sent. */
         for (size_t from = 0; from < replay->server_count; from++) {
             us |= replay->servers[from].id == next[s].from &&
                           next[from].time_us <= next[s].sent_us
                       ? WAITS_FOR_SENDER
                       : 0;
         }
-        /* Pick the server whose next event is earliest. A server that is
-         * waiting for a message to be sent sorts last. It can still be picked,
-         * so the replay never gets stuck. */
+        /* A postponed arrival is chosen only if nothing else is left. That can
+         * happen if a clock was set back, so that every server seems to wait
+         * for a message from another. */
         if (next[s].time_us != NEVER && us < *time_us) {
             first = s;
             *time_us = us;
@@ -101,16 +101,15 @@ static void merge_traces(struct replay *replay)
         if (time_us == NEVER) {
             return;
         }
-        /* The top bit is a flag that only served to sort the events. Clear it
-         * to get the real time. */
+        /* If the event was postponed, restore its real timestamp. */
         time_us &= ~WAITS_FOR_SENDER;
         /* The servers' clocks differ, so this event's timestamp can be earlier
          * than the previous event's. Never let the replay's time go
          * backward. */
         now_us = time_us > now_us ? time_us : now_us;
-        /* Estimate how far this server's clock is behind, to correct its next
-         * timestamp. For example, a message sent at time 10 but received at
-         * "time 7" reveals a lag of 3. */
+        /* Estimate how far this server's clock is behind. If the replay has
+         * reached time 10 but the server stamped this event 7, add 3 to its
+         * next timestamp. */
         next[s].clock_lag_us = now_us - next[s].time_us;
         (void)traced_server_next(t);
         replay->order = sim_grow(replay->order, ++replay->position, &capacity,
@@ -122,8 +121,9 @@ static void merge_traces(struct replay *replay)
                             before.current_term != after.current_term};
         replay->passed[s]++;
         peek_next_event(&next[s], t);
-        /* Extend the replay to this event, unless it is the server's final
-         * shutdown. Otherwise every replay would end with all servers down. */
+        /* Each trace ends with an artificial event that stops its server. End
+         * the replay at the last real event, so that it does not finish with
+         * all servers down. */
         if (next[s].time_us != NEVER) {
             replay->event_count = replay->position;
         }

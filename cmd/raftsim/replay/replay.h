@@ -26,9 +26,9 @@ struct trace_position {
     size_t part;
     size_t offset; /* The byte offset of the next record in its trace file. */
     size_t block_count;
-    /* Only for checkpoints, which let the replay rewind: the server's Raft
-     * state, serialized and cut into blocks. This array lists the blocks in
-     * order, as keys into the table traced_server.images. */
+    /* A checkpoint's serialized Raft state, as a list of block ids in
+     * traced_server.images. The state is cut into blocks so that checkpoints
+     * can share the equal ones. */
     uint32_t *blocks;
 };
 
@@ -118,7 +118,8 @@ struct replay {
     /* The merged sequence of all servers' events. The first event is
      * order[1]. */
     struct replay_step *order;
-    /* passed[s] is the number of events that server s has replayed so far. */
+    /* passed[i] is the number of events of servers[i] up to and including the
+     * current position. */
     size_t passed[REPLAY_MAX_SERVERS];
     /* An error message that says where the replay first differed from the
      * recorded run, or "" if it has not. */

@@ -144,8 +144,8 @@ struct raft_status traced_server_status(const struct traced_server *t)
 size_t traced_server_peek(struct traced_server *t)
 {
     /* Each trace file holds a copy of the server's state, followed by its
-     * inputs. A stopped server has no valid state to apply inputs to, so skip
-     * ahead to the next file. */
+     * inputs. If the replay has diverged or cannot decode that state, the
+     * inputs are useless, so skip to the next file. */
     for (; t->at.part < t->part_count; t->at.part++, t->at.offset = 0) {
         const struct trace_buffer *part = &t->parts[t->at.part];
         const size_t used = trace_decode_record(part->bytes + t->at.offset,
@@ -168,8 +168,7 @@ static void step(struct traced_server *t)
     (void)raft_step(t->core, &t->record.in, &t->out);
     if (trace_state_checksum(t->core) != t->record.state) {
         /* The replay has diverged from the recorded run. Treat the server as
-         * down until the next trace file, which begins with a correct copy of
-         * its state. */
+         * down until the trace provides another full copy of its state. */
         t->running = false;
         if (t->difference[0] == '\0') {
             snprintf(t->difference, REPLAY_ERROR_BYTES,

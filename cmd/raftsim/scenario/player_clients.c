@@ -161,8 +161,10 @@ enum player_result player_do_put(struct player *player)
 }
 
 /* Returns why the state machine rejected the committed write at `index`, or
- * NULL if the write succeeded. Even a committed write can fail, for example if
- * its client session (section 8) does not exist. */
+ * NULL if it did not. Only a write that uses a client session (section 8) can
+ * be rejected.
+ *
+ * A retry of the session's latest write counts as a success. */
 static const char *rejection_reason(const struct player *player,
                                     raft_index index)
 {
@@ -183,8 +185,9 @@ static const char *rejection_reason(const struct player *player,
     return NULL;
 }
 
-/* Reports the outcome of a client's write, and returns true. Does nothing and
- * returns false if the write is still pending. */
+/* Reports the outcome of a client's write, and returns true. Returns false if
+ * the client must keep waiting, because the server has neither applied the
+ * write's log index nor crashed. */
 static bool resolve_write(struct player *player,
                           const struct player_write *write)
 {
@@ -202,7 +205,9 @@ static bool resolve_write(struct player *player,
                                           .asked = write->word};
 
     if (entry == NULL) {
-        /* Either the server crashed, or a snapshot has replaced the entry. */
+        /* The server has crashed, or has compacted its log past the write's
+         * index. So we cannot tell whether this write is the entry that was
+         * committed there. */
         answer.outcome = PLAYER_UNKNOWN;
         answer.reason = no_response;
     } else if (entry->term == write->term) {

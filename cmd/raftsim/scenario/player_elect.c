@@ -54,9 +54,9 @@ static bool is_vote(const struct raft_message *message)
            message->type == RAFT_REQUEST_VOTE_RESULT;
 }
 
-/* Returns true if the message is between the candidate and a server that the
- * scenario lets vote, in either direction. If `others` is true, tests for the
- * remaining servers instead. */
+/* Returns true if the message travels, in either direction, between the
+ * candidate and a server in election->voters. If `others` is true, that server
+ * must be outside election->voters instead. */
 static bool is_between_candidate_and_voter(const struct election *election,
                                            const struct raft_message *message,
                                            bool others)
@@ -145,9 +145,11 @@ static void exchange_heartbeats(struct player *player,
     }
 }
 
-/* With `votes_only`, drops the candidate's vote requests, so that it loses this
- * election. Otherwise drops all messages between the candidate and the servers
- * that the scenario does not let vote. */
+/* Drops messages in flight, to steer an election. With `votes_only`, drops just
+ * the candidate's vote messages, so that it cannot win in too early a term.
+ *
+ * Otherwise drops all messages between the candidate and the servers outside
+ * election->voters. */
 static void drop_messages(struct player *player,
                           const struct election *election, bool votes_only)
 {
@@ -213,9 +215,9 @@ static enum player_result campaign(struct player *player,
         }
         if (!player->settings.options.pre_vote &&
             player_term(player, election->server_index) < election->term) {
-            /* The candidate's term is still below the one that the scenario
-             * wants it to win. Make this election fail, so that the next
-             * timeout raises the term. */
+            /* The scenario wants the candidate to become leader in a later
+             * term. Make this election fail, so that the next timeout raises
+             * the term. */
             drop_messages(player, election, true);
             continue;
         }

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MIT
  *
- * player_setup.c - the scenario commands that come before the first event.
- * `servers` creates the cluster, and `given` preloads the servers' disks. */
+ * player_setup.c - the scenario commands that prepare a cluster before its
+ * servers start. `servers` creates the cluster, and `given` preloads the
+ * servers' disks. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -32,8 +32,9 @@ static uint64_t campaign_count(const struct player *player, size_t server_index)
 {
     const struct raft_node *node = player->cluster->servers[server_index].node;
 
-    /* Each election raises the term, but a PreVote round does not. So add the
-     * number of PreVote rounds (rule PV_1) to the term. */
+    /* An election raises the term, and a PreVote round raises the count of rule
+     * PV_1. So the sum changes whenever either begins, which is all that the
+     * caller needs to know. */
     return player_term(player, server_index) +
            raft_node_rule_count(node, PV_1)->taken;
 }

@@ -109,8 +109,8 @@ void canvas_print_text(const struct canvas *canvas,
                        const struct canvas_capabilities *capabilities,
                        FILE *out);
 
-/* The escape sequence that ends every redraw. It tells the terminal, and the
- * tests, that the screen is complete. */
+/* The escape sequence that ends every redraw. It tells the terminal that the
+ * screen is complete. Tests that read the output wait for it too. */
 #define CANVAS_END "\033[?2026l"
 
 /* Prints the escape sequences that draw the whole canvas on a terminal, and

@@ -112,8 +112,8 @@ struct panels {
     struct canvas canvases[PANEL_COUNT];
     size_t granted[PANEL_COUNT];
     size_t left;
-    /* The number of screen rows needed to explain the first Raft rule in full.
-     * The panel that explains rules asks for at least this many. */
+    /* The number of screen rows needed to explain the most important Raft rule
+     * that the current event used. */
     size_t first_rule;
 };
 
@@ -138,8 +138,8 @@ static void share_rows(struct panels *panels)
         size_t wanted = rounds[i].up_to;
 
         if (panel == WHY && wanted < panels->first_rule) {
-            /* The WHY panel explains Raft rules. Make it tall enough to show
-             * its first explanation in full. */
+            /* This panel explains the event's Raft rules, most important first.
+             * Try to fit at least that first explanation completely. */
             wanted = panels->first_rule;
         }
         wanted = wanted < rows ? wanted : rows;

@@ -22,7 +22,7 @@ static void put_label(struct canvas *canvas, const char *label)
 
 /* Draws lines[0], merged with any similar lines that follow it. For example,
  * "S1>S2 append" and "S1>S3 append" are drawn as one message with two
- * receivers. Returns how many lines were drawn. */
+ * receivers. Returns how many of `lines` were used. */
 static size_t put_merged(struct canvas *canvas, const char *const *lines,
                          size_t count)
 {
@@ -159,9 +159,9 @@ void layout_draw_annotations(struct canvas *canvas,
     }
     if (verb == SCENARIO_SAY &&
         quiz_is_revealed_at(timeline->recording, timeline->position)) {
-        /* A quiz solution is on screen. The scenario's author usually explains
-         * it in the `say` lines after the next command, so extend the displayed
-         * range to include them. */
+        /* A quiz solution is on screen, and the next event is the `expect` line
+         * that checks it. Show that event's commentary too, because it usually
+         * explains the solution. */
         end++;
     }
     for (size_t i = timeline->first_lines[timeline->position];

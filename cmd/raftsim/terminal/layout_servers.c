@@ -104,11 +104,11 @@ static size_t cells_that_fit(const struct cells *cells, size_t columns,
 }
 
 /* Chooses how to fit the servers' logs into `columns` screen columns. If space
- * is short, leaves out the entries' commands first, and then the oldest
- * entries.
+ * is short, entries are drawn without their commands. If that is not enough,
+ * the oldest entries are hidden.
  *
- * *shift is the number of entries by which the user has scrolled back. This
- * function clamps it, so that scrolling stops at the first entry. */
+ * *shift is how many entries the user has scrolled back. It is reduced if it
+ * goes past the first entry. */
 static struct cells fit(const struct timeline *timeline, size_t columns,
                         size_t *shift)
 {

@@ -28,8 +28,9 @@ static struct cluster_state state_at(const struct recording *recording,
                          : recording->events[position - 1].after;
 }
 
-/* Moves to scenario command number `position`, and summarizes its effects for
- * the UI. */
+/* Moves to event number `position`, and summarizes its effects for the UI.
+ * Effects before recording->sim_events[already_shown] are left out; pass 0 to
+ * include all. */
 static void set_position(struct timeline *timeline, size_t position,
                          size_t already_shown)
 {
@@ -45,9 +46,8 @@ static void set_position(struct timeline *timeline, size_t position,
     timeline->violated = timeline->core_aborted = false;
     if (position > 0 && position <= recording->event_count) {
         timeline->part = recording->events[position - 1];
-        /* Skip the messages and state changes that the user has already seen.
-         * There are some if the user has extended the scenario's final `run`
-         * command by more ticks. */
+        /* When timeline_advance() lengthens a `run` event, the user has already
+         * seen its earlier ticks. Describe only the new ones. */
         if (already_shown > timeline->part.first) {
             timeline->part.count -= already_shown - timeline->part.first;
             timeline->part.first = already_shown;
@@ -71,9 +71,9 @@ static bool is_event(enum scenario_verb verb)
            verb != SCENARIO_OPTIONS && verb != SCENARIO_GIVEN;
 }
 
-/* Gives each scenario command a position that the user can step to, except for
- * text and setup commands. Starts at scenario->events[line], and appends each
- * command's index to timeline->first_lines. */
+/* Numbers the events that the user can step through, and records in
+ * timeline->first_lines where each one is. Starts at scenario->events[line],
+ * and skips text and setup commands. */
 static void find_positions(struct timeline *timeline, size_t line)
 {
     const struct scenario *scenario = timeline->scenario;

@@ -22,13 +22,16 @@ struct timeline {
     /* The number of the last event that was played. It is less than event_count
      * if a failure ended the scenario early. */
     size_t last_position;
-    /* When the user is at position p, the current command is
-     * scenario->events[first_lines[p]]. Commentary and setup commands have no
-     * position, so they are not listed. */
+    /* Event number n is scenario->events[first_lines[n]]. The table is needed
+     * because that array also holds text and setup lines, which get no number.
+     *
+     * An event's commentary follows it, up to index first_lines[n + 1]. */
     size_t *first_lines;
-    /* The number of earlier events that are not loaded into this timeline. It
-     * is added to the event number that the user sees. It is 0 except when
-     * replaying real servers' traces. */
+    /* Added to `position` to get the event number that the user sees. It is 0
+     * for a scenario.
+     *
+     * When a run of real servers is replayed, the timeline holds only the
+     * current event. This is then the number of events before that one. */
     size_t position_offset;
 
     size_t position;
@@ -46,17 +49,18 @@ struct timeline {
     struct cluster_state before;
     struct cluster_state now;
     struct event_summary event_summary;
-    /* What to display of the current command's effects, such as messages sent.
-     * Normally that is all of them. If timeline_advance() has just added ticks
-     * to the command, it covers only the new ticks. */
+    /* The current event's effects that the UI should show, such as messages
+     * sent. After timeline_advance(), it covers only the newly simulated
+     * ticks. */
     struct recording_event part;
-    /* How many allocations in recording->arena to keep when the user moves to
-     * another event. Later allocations hold only temporary display data, and
-     * are freed. */
+    /* The first kept_blocks allocations in recording->arena hold the recording
+     * itself. The rest hold display data, and are freed when the user moves to
+     * another event. */
     size_t kept_blocks;
 };
 
-/* Returns the current event's number within the whole scenario or trace. */
+/* Returns the current event's number as the user sees it. It differs from
+ * timeline->position only when a run of real servers is replayed. */
 static inline size_t timeline_absolute_position(const struct timeline *timeline)
 {
     return timeline->position_offset + timeline->position;
@@ -72,16 +76,18 @@ void timeline_close(struct timeline *timeline);
  * timeline->last_position. */
 void timeline_seek(struct timeline *timeline, size_t position);
 
-/* Plays whatever scenario_extend() has just added to the scenario, and goes to
- * the end. Pass the `ticks` that it reported. For example, changing a final
- * `run 5` to `run 8` gives 3. */
+/* Call this after scenario_extend(). Plays what was added to the scenario, and
+ * goes to the end.
+ *
+ * Pass the `ticks` that scenario_extend() reported. For example, that is 3 if a
+ * final `run 5 delay=2` became `run 8 delay=2`. */
 void timeline_extend(struct timeline *timeline, uint64_t ticks);
 
-/* Runs the cluster for `ticks` more ticks after the end of the scenario.
- * Afterwards, timeline->event_summary describes only the new ticks.
+/* Simulates `ticks` more ticks, as if the scenario's last event had lasted
+ * longer. Afterwards, timeline->event_summary describes only the new ticks.
  *
- * The scenario's last command must have the form `run 20 delay=2` (run for 20
- * ticks, with a message delay of 2). */
+ * That event must be `run N delay=D`. The new ticks use its message delay,
+ * D. */
 void timeline_advance(struct timeline *timeline, uint64_t ticks);
 
 /* Moves forward until all `conditions` hold, as in "S1.commit=2 S2.term=3" (see
@@ -103,9 +109,12 @@ char *timeline_event_text(const struct timeline *timeline, size_t position,
 const char *timeline_title(const struct timeline *timeline);
 const char *timeline_mark(const struct timeline *timeline);
 
-/* Returns how many bytes of the scenario's text to keep if the user inserts a
- * command here. That includes the current command and its commentary, unless
- * that command failed and would block the new one. */
+/* Returns the length of the scenario's text up to the end of the current event
+ * and its commentary, without any final section heading. A command that the
+ * user types replaces the rest.
+ *
+ * If the current event failed, the text ends before it, because nothing after a
+ * failure is played. */
 size_t timeline_source_length(const struct timeline *timeline);
 
 /* Returns true if a section heading (a `mark` line) follows event number

@@ -10,12 +10,14 @@
 #include "cmd/raftsim/replay/replay.h"
 #include "cmd/raftsim/terminal/timeline.h"
 
-/* The UI calls the server of the first trace S1, that of the second S2, and so
- * on. Cluster members without a trace get the numbers after those. */
+/* In the UI, the traced servers are named S1, S2 and so on, in the order of
+ * their trace directories. Cluster members without a trace come last. */
 
-/* Moves the replay to event number `position`, and fills in *timeline with what
- * the UI needs to draw that event. Zero *timeline before the first call, and
- * free it with timeline_close() after the last. */
+/* Moves the replay to event number `position`, and makes *timeline show that
+ * event alone. Messages sent during earlier events are not shown.
+ *
+ * Zero *timeline before the first call, and free it with timeline_close() after
+ * the last. */
 void trace_view_seek(struct replay *replay, size_t position,
                      struct timeline *timeline);
 
