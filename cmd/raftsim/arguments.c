@@ -46,8 +46,9 @@ static const struct option_choice levels[] = {{"logs", UP_TO_LOGS},
 enum { SPEC_COUNT = 13 };
 
 /* Fills in `specs`, the table of command-line options. The parser will store
- * each option's value in *arguments. It will note in *given which options the
- * user passed, so that invalid combinations can be rejected. */
+ * each option's value in *arguments. For some options, it will also note in
+ * *given that the user passed them, so that invalid combinations can be
+ * rejected. */
 static void fill_specs(struct option_spec specs[SPEC_COUNT],
                        struct arguments *arguments, struct given *given)
 {

@@ -19,21 +19,23 @@
 
 typedef unsigned long long ull;
 
-/* The test keeps one copy of the user's state machine per server, plus the
- * three copies named here. These three apply each write before any server
- * does. */
+/* Each simulated server has a copy of the state machine under test. These are
+ * the array indexes of three more copies, outside the cluster. They never crash
+ * or load a snapshot, so they show what the servers should output. */
 enum {
-    /* This copy of the state machine defines the correct results of apply(). */
+    /* Applies each write first. Every other copy of the state machine must get
+     * the same result. */
     COPY_FIRST = CLUSTER_MAX_SERVERS,
     /* This copy repeats each write, to check that apply() is deterministic. */
     COPY_SECOND,
-    /* This copy answers a query after every write, to check that queries do not
-     * change later results. */
+    /* Applies each write, and also serves reads. If only this copy of the state
+     * machine gets a different result, a read has modified its state. */
     COPY_READ,
     COPY_COUNT
 };
-/* The user's three callbacks whose output is compared between servers: apply(),
- * read() and wrong(). The last of these checks the user's invariants. */
+/* The three callbacks whose output must be the same on all servers: the state
+ * machine's apply(), and the `.read` and `.wrong` fields of struct trial.
+ * `.wrong` checks the application's invariants. */
 enum { OUTPUT_APPLY, OUTPUT_READ, OUTPUT_WRONG, OUTPUT_COUNT };
 
 struct output {
@@ -54,9 +56,8 @@ struct step {
     uint64_t random;
     /* The encoded write, or empty if this log entry is not a client write. */
     struct bytes command;
-    /* The expected output of each of the user's callbacks at this log entry. It
-     * comes from a copy of the state machine that never crashes. Every server
-     * must produce the same. */
+    /* What every server must output at this log entry: the write's result, a
+     * query's answer, and the verdict of the invariant check. */
     struct output output[OUTPUT_COUNT];
     struct bytes snapshot; /* the snapshot taken at this entry, if any */
 };
@@ -191,11 +192,12 @@ static void close_copy(struct plugin_state *plugin_state, size_t copy_index)
     plugin_state->copies[copy_index] = (struct copy){0};
 }
 
-/* Returns a state machine's state, to be passed to a read-only callback.
- * `function` names that callback in error messages.
+/* Prepares to call a callback that must not modify the state. Returns the state
+ * of the state machine at `copy_index`. `function` is the callback's name, for
+ * error messages.
  *
- * With `check_unchanged`, also saves the state's bytes, so that
- * end_read_only_call() can detect a change. */
+ * With `check_unchanged`, saves the state's bytes for end_read_only_call() to
+ * compare. */
 static const void *begin_read_only_call(struct plugin_state *plugin_state,
                                         size_t copy_index, const char *function,
                                         bool check_unchanged)
@@ -264,9 +266,9 @@ static void compare_output(struct plugin_state *plugin_state, size_t copy_index,
     }
 }
 
-/* Calls the user's read() and invariant check on one replica of the state
- * machine. Reports a violation if an invariant is broken, or if the replicas
- * give different results at log index `index`. */
+/* Runs the user's read() and invariant check on one copy of the state machine.
+ * Reports a violation if an invariant is broken, or if the output differs from
+ * what was recorded for log index `index`. */
 static void check_reads(struct plugin_state *plugin_state, size_t copy_index,
                         raft_index index)
 {
@@ -360,10 +362,11 @@ static void apply(struct plugin_state *plugin_state, size_t copy_index,
                    output_of(reply.bytes, reply.byte_count));
 }
 
-/* Adds the next log entry to plugin_state->steps. The user's code generates its
- * write from the seed `random`, and the write gets the timestamp `time_us`.
+/* Appends a record for the next log entry to plugin_state->steps. Passes
+ * `random` to the user's write() callback to generate the entry's write, which
+ * gets the timestamp `time_us`.
  *
- * For an entry without a write, such as a no-op, pass 0 as the seed. */
+ * For an entry without a write, such as a no-op, `random` must be 0. */
 static void add_step_at(struct plugin_state *plugin_state, uint64_t random,
                         uint64_t time_us)
 {
@@ -400,7 +403,7 @@ static void add_step_at(struct plugin_state *plugin_state, uint64_t random,
     }
 }
 
-/* Like add_step_at(), but chooses the write's timestamp: a random, short time
+/* Like add_step_at(), but chooses a random timestamp, up to about four minutes
  * after the previous write's. */
 static void add_step(struct plugin_state *plugin_state, uint64_t random)
 {
@@ -418,9 +421,9 @@ static void on_applied(struct cluster_server *server, raft_index index,
     const bool is_new = index > plugin_state->step_count;
     const bool is_write = raft_is_command(entry->type);
 
-    /* The simulated log holds key-value commands, which the user's state
-     * machine would not understand. So ask the user's code to generate a write
-     * for each new entry. Every server applies that write instead. */
+    /* The simulator's clients send only key-value commands, which mean nothing
+     * to the user's state machine. So use each command as a random seed, from
+     * which the user's code generates a write of its own. */
     while (index > plugin_state->step_count) {
         add_step(plugin_state,
                  is_write ? hash_of(server->cluster->settings.seed << 20,
@@ -500,9 +503,9 @@ static void on_saved(struct cluster_server *server, raft_index index)
 
     plugin_state->held = copy->machine.hold(copy->machine.self);
     plugin_state->held_index = index;
-    /* Check that taking the snapshot changed no byte of the state. Skip the
-     * check if the user supplies a hold() callback, which may legitimately
-     * update reference counts in the state. */
+    /* Check that taking the snapshot did not modify the state. Skip this if the
+     * state machine has a hold() callback. That makes a copy-on-write copy of
+     * the state, for example, and may need to update reference counts. */
     end_read_only_call(plugin_state, user_state,
                        current_trial->machine->hold == NULL);
     if (plugin_state->held == NULL) {
@@ -606,9 +609,9 @@ struct machine_plugin *trial_plugin_init(const struct trial *trial)
 
 enum { MINUTE = 60, HOUR = 60 * MINUTE, DAY = 24 * HOUR };
 
-/* Counts down through round durations, in seconds: whole days, then hours,
- * minutes and seconds. Returns the one after `age`. These are our guesses at
- * how long the user's state machine keeps data before expiring it. */
+/* The clock test backdates writes by common timeouts, longest first. Given one
+ * such duration in seconds, returns the next shorter one. The step shrinks from
+ * a day to an hour, a minute and finally a second. */
 static int next_age(int age)
 {
     if (age > 2 * DAY) {
@@ -648,9 +651,10 @@ struct trial_hashes trial_plugin_run_standalone(time_t last_write)
         plugin_state_of(&(struct cluster){.checker = checker_create()});
     uint64_t hash = 0;
 
-    /* Backdate the writes by every likely data lifetime, so that some data is
-     * about to expire. The caller repeats this run seconds later. Code that
-     * expires data by the real clock then gives different results. */
+    /* Backdate a few writes by each common timeout, such as 5 minutes.
+     * Whichever of these timeouts the state machine uses, some writes then
+     * expire at `last_write`. If it reads the real clock, runs before and after
+     * that time give different results. */
     for (int age = 366 * DAY; age >= 0; age = next_age(age)) {
         const int64_t second = last_write > age ? last_write - age : 0;
 

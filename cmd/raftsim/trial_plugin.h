@@ -12,11 +12,12 @@
 #include "cmd/raftsim/cluster/machine_plugin.h"
 #include "cmd/raftsim/trial.h"
 
-/* Returns a simulator plugin that tests the user's state machine. The plugin is
- * statically allocated, and `trial` must stay valid while it is in use.
+/* Returns a simulator plugin that tests the state machine in trial->machine.
+ * The plugin is statically allocated, and `trial` must stay valid while it is
+ * in use.
  *
- * The caller must fill in the plugin's preliminary check, success message and
- * program name (see machine_plugin.h). */
+ * The caller must still set the plugin's fields `fails_precheck`, `verdict` and
+ * `program` (see machine_plugin.h). */
 struct machine_plugin *trial_plugin_init(const struct trial *trial);
 
 struct trial_hashes {
@@ -27,11 +28,11 @@ struct trial_hashes {
 };
 
 /* Applies a fixed series of writes to the user's state machine, without a
- * cluster, and returns hashes of the outcome. `last_write` is the timestamp of
- * the newest write.
+ * cluster. Returns hashes of its answers and of its final snapshot.
+ * `last_write` is the timestamp of the newest write.
  *
- * The same argument must always give the same hashes, unless the state machine
- * reads the real clock.
+ * To detect use of the real clock, call this before and after the time
+ * `last_write`, and compare the hashes.
  *
  * Make each call in a new child process, because it leaks memory and leaves the
  * time zone set to UTC. */

@@ -39,9 +39,9 @@ function linkText(link) {
   return `from ${serversText(from)} to ${serversText(to)}`;
 }
 
-// Describes in English which messages a scenario command acts on. `takesOne` is true for commands
-// that default to a single message. The text is then "one heartbeat from S1 to S2" rather than "the
-// heartbeats ...".
+// Describes in English which messages a `deliver`, `drop` or `dup` command acts on. Given a single
+// link, `deliver S1>S2` takes one message, whereas `drop S1>S2` takes them all. `takesOne` is true
+// in the first case.
 function messagesText([link, ...options], takesOne) {
   const name = MESSAGE_NAMES[options.find((word) => Object.hasOwn(MESSAGE_NAMES, word))] || 'message';
   const count = options.find((word) => /^\d+$/.test(word));

@@ -78,8 +78,9 @@ class Simulator {
     return this.read('look', position, entries);
   }
 
-  // Simulates one more tick, and returns the new cluster state. The caller adds that tick to the
-  // scenario's source, and passes the result as `text`.
+  // Simulates one more tick, and returns the new cluster state. The loaded scenario must end with a
+  // command like `run 10 delay=2`. `text` must be the same scenario with one more tick: `run 11
+  // delay=2`.
   goOn(text) {
     // Remember which scenario is loaded, so that play() does not simulate it again.
     this.text = text;

@@ -62,9 +62,8 @@ function redraw(id, data, draw) {
   (others.find((other) => other.dataset[kind] === value) || others[0])?.focus();
 }
 
-// Draws a bar that shows, in colour, which terms had a leader over time, as in Figure 5
-// of the Raft paper. `moments` has one array for each point in time, which holds the
-// terms of the servers that were leaders then.
+// Draws a bar that shows, in colour, which terms had a leader over time, as in Figure 5 of the Raft
+// paper. moments[t] lists the terms that had a leader at time t.
 function drawTerms(id, moments) {
   const spans = [];
   for (const terms of moments) {

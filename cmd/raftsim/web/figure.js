@@ -1,7 +1,9 @@
 // figure.js - the web UI's "Figure 2" tab, which lists the rules of Raft. Each rule links to its
 // source code, to a scenario that demonstrates it, and to a student exercise.
 
-const rules = new Map(); // by name: "Fig2:AE.3" is step 3 of AppendEntries in Figure 2
+// Maps each Raft rule's name to its details. For example, "Fig2:AE.3" names step 3 of AppendEntries
+// in Figure 2.
+const rules = new Map();
 
 const countLines = (text) => text.split('\n').length - 1;
 
@@ -25,7 +27,8 @@ function functionsOf(file) {
 function sitesOf(place, functions) {
   const isProperty = place.startsWith('Fig3');
   const tag = isProperty ? place : place.replace(/.*:/, '').replace('.', '_').toUpperCase();
-  // The C code marks each rule with a call such as `rule(out, AE_3)`. Search for that call.
+  // The C code marks each rule with a call such as `rule(out, AE_3)`. Search for that call. For a
+  // safety property, search for its name, even in comments.
   const statement = isProperty ? place : `\\brule(?:_if)?\\(\\s*out,\\s*${tag}\\b[^;{:]*[;{:]`;
   const pattern = new RegExp(`(^ {4}.*${statement}.*\\n)`, 'm');
   return functions.filter(({text}) => text.includes(tag)).map(({begins, text, ...site}) => {
@@ -45,12 +48,13 @@ function labOf(sites) {
     sites.some(({path, name}) => new RegExp(`^- ${path}:.* ${name}\\(`, 'm').test(lab))));
 }
 
-// Parses one item of rules.txt, and returns the Raft rule that it names. The format is
-// RULE=SCENARIO/N: the rule is demonstrated by its Nth use in that scenario. N defaults to 1.
+// Parses one item of rules.txt, which says where to see a Raft rule in action, and returns that
+// rule. An item RULE=SCENARIO/N points to the Nth event of SCENARIO in which RULE fires. N defaults
+// to 1.
 function readRule(word, says, functions) {
   const [name, story, nth = 1] = word.split(/[=/]/);
-  // A trailing "-" asks for an example in which the rule's condition is false. For instance,
-  // "Fig2:RV.2-" demonstrates the voting rule with a refused vote.
+  // A "-" after the rule's name selects events in which the rule was tested but did not fire. For
+  // the rule that grants a vote, that means a refused vote.
   const place = name.replace('-', ''), sites = sitesOf(place, functions);
   const [, text] = says.get(place), tag = place.replace(/.*:/, '').replace('.', '_').toUpperCase();
   const rule = {place, tag, story, nth, isTaken: place === name, says: text, sites, lab: labOf(sites),

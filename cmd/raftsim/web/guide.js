@@ -1,7 +1,8 @@
 // guide.js - the introductory tutorial. It is a list of goals, such as electing a leader, that the
 // user may reach in any way.
 
-const seen = {}; // past events that some goals depend on, such as the crash of a leader
+// What the tutorial remembers in order to check the user's progress, such as which leader crashed.
+const seen = {};
 const leaders = () => view.servers.filter(({role}) => role === 'leader');
 
 // The tutorial's goals. Each is [title, instructions, explanation to show afterwards,

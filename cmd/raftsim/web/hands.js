@@ -70,8 +70,9 @@ function touch(id, key = hand.tool) {
   happen(tools[key][2](id));
 }
 
-// Handles a click on a message in flight. Drops the message on a Shift-click (`isLost`), or if the
-// network is delivering messages automatically. Otherwise delivers it.
+// Handles a click on a message in flight. Normally messages travel by themselves, so a click drops
+// one. If they wait for the user instead, a click delivers one. `isLost` (Shift-click or Delete)
+// always drops it.
 const hit = ({words}, isLost) => happen(`${isLost || delayHere() ? 'drop' : 'deliver'} ${words}`);
 
 const buttons = (list) => Object.entries(list).map(([key, [name, line]]) =>

@@ -2,7 +2,7 @@
  * servers run with `raftd --lab`.
  *
  * GET /lab?at=ID reads the state of the server with that id, and PUT injects faults into it. The
- * page sends every request to the server that hosts it, which forwards the request to server ID. */
+ * server that hosts the page forwards these requests to the right member. */
 
 // SLOW_DISK_MS is the delay that the "Slow disk" button adds. WRITE_MS is the pause between writes
 // while "Write continuously" is on.
@@ -30,7 +30,7 @@ const lab = {
   // What earlier polls showed, for checking Raft's safety properties (Figure 3).
   seen: {leaders: {}, looks: 0, applied: {}, broken: {}, says: {}},
   // The user's progress in the tutorial. done[title] is truthy once the goal with that title is
-  // reached.
+  // reached. The fields `written`, `slow` and `stuck` record how the user's writes ended.
   done: {},
   tool: 'x',
   // The value that the page last wrote to the key x. Each write increments it.
@@ -46,8 +46,8 @@ function readServer(member, i, members, seen) {
   const old = lab.servers.find(({key}) => key === member.id) || {log: [], first: 1, events: []};
   const same = {id: i + 1, key: member.id, name: member.name || member.raft, http: member.http || old.http, raft: member.raft};
   const broken = {disk_ms: 0, paused: false, ...seen, cut: (seen?.cut || []).filter((key) => members.some(({id}) => id === key))};
-  // The server may not have responded. In that case, assume that it has crashed. Show its last
-  // known state, without the log entries that were only in memory.
+  // The server has reported no state, usually because it is down. Show its last known state,
+  // without the log entries that were only in memory.
   if (!seen?.server) {
     return {...old, ...same, ...broken, role: seen?.paused ? 'paused' : 'down', peers: undefined, timer: undefined,
       log: old.log.slice(0, Math.max(0, old.durable - old.first + 1))};
@@ -80,9 +80,9 @@ const newestLeader = () => leadersOf(lab.servers)[0];
 
 /* ---- Server failover ----------------------------------------------------- */
 
-// If the server that hosts this page dies, the browser moves to another member. This function
-// returns the page's URL on the member at address `http`. The URL carries the page's state, so that
-// the user can continue where they were.
+// Returns this page's URL on the member at address `http`, for use when the server that hosts the
+// page dies. With --lab, the URL carries the page's state. (window.name cannot carry it, because
+// browsers clear that when the site changes.)
 function addressAt(http) {
   const all = {...lab, isOpen: undefined, film: undefined, past: undefined, events: [...lab.events].slice(-MAX_EVENTS_SHOWN),
     servers: lab.servers.map((server) => ({...server, events: []}))};
@@ -93,18 +93,18 @@ function addressAt(http) {
 let [, , brought] = location.hash.split('&');
 if (brought) history.replaceState(null, '', location.hash.split('&').slice(0, 2).join('&'));
 
-// Restores the page's state after a failover. When the server that hosts the page dies, the page
-// reopens on another member, and passes its state along in the URL.
+// Restores the page's state from the URL. When the server that hosts the page dies, findAnother()
+// sends the browser to another member, with the state in the new URL.
 function recall(members) {
   try {
     const {events, client, ...all} = JSON.parse(decodeURIComponent(brought));
-    // This URL carries page settings, and a forged one could switch on "Write continuously". Accept
-    // the settings only if they include the id of a real cluster member, which an outsider cannot
-    // know.
+    // Another website could forge a link whose saved state makes this page write to the cluster. So
+    // accept the state only if it contains a member's id. Ids are random, so an outsider cannot
+    // guess one.
     if (members.some(({id}) => id === all.servers[0].key)) {
       Object.assign(lab, all, {events: new Map(events), client: client && setTimeout(goOnWriting)});
     }
-  } catch { /* ignore a malformed link */ }
+  } catch { /* ignore a malformed URL */ }
   brought = undefined;
 }
 
@@ -116,12 +116,13 @@ const newestFirst = () => [...lab.events.values()].reverse().sort(([a], [b]) => 
 /* ---- Past states --------------------------------------------------------- */
 
 // The page polls the servers, so it can miss a brief moment with two leaders. Reconstructs that
-// moment from the servers' timestamped events. Returns [[time, servers]], or [] if none was missed.
+// moment from the times at which one won its election and the other stepped down. Returns a list of
+// zero or one [time, servers] pairs.
 function missedState() {
   const timeOf = (server, what) => (server?.events.findLast(([, said]) => said.includes(what))?.[0] || 0) / 1000;
   const won = timeOf(newestLeader(), ' leads term '), goneAt = (server) => timeOf(server, ' steps down');
-  // Find a former leader that overlapped with the newest one: it stepped down after that leader's
-  // election. Skip servers that still lead (only they have `peers`).
+  // Find an old leader that stepped down only after the new leader was elected. A server without
+  // `peers` is no longer a leader.
   const late = lab.servers.find((server) => won && !server.peers && goneAt(server) > won);
   if (!late || lab.film.some(([time, servers]) => time > won && leadersOf(servers).length > 1)) return [];
   const old = lab.film.map(([, servers]) => servers.find(({key, peers}) => key === late.key && peers)).findLast(Boolean);
@@ -161,9 +162,9 @@ const areSame = (a, b) => a && b && a[0] === b[0] && a[2] === b[2];
 function checkFigure3(servers, before) {
   const {leaders, applied, broken} = lab.seen, leader = newestLeader();
   const check = (name, holds, problem) => { if (!holds) broken[name] ??= problem; };
-  // Check Leader Completeness: look for an applied entry that the leader lacks. Skip entries that
-  // were first seen applied in a term later than the leader's, because an outdated leader need not
-  // have those.
+  // Check Leader Completeness: look for an applied entry that the leader lacks. applied[index][3]
+  // is the term of the first server that we saw apply the entry. A leader of an earlier term may
+  // lack the entry.
   const missing = leader && Object.keys(applied).find((index) => index >= startOf(leader) && applied[index][3] <= leader.term &&
     !areSame(applied[index], entryAt(leader, index)));
   check('complete', !missing || missing !== lab.seen.missing, `${leader?.name} leads term ${leader?.term} but lacks committed entry ${missing}`);
@@ -269,8 +270,8 @@ async function write({key, name, disk_ms}) {
   else if (status === 307 || type === 'opaqueredirect') lab.said = `${name} is not the leader, so it redirects the client to the leader.`;
   else if (status === 503) lab.said = `${name} rejected x=${value}, so the write did not take effect.`;
   else lab.said = `${name} did not confirm the write: x=${value} may be committed later, or never.`;
-  // Remember a committed write for the tutorial, which asks the user to see it survive three
-  // crashes. Each new write restarts the count of crashes.
+  // One tutorial goal is to commit a write, crash three servers, and find the write still there.
+  // Remember this write, and start counting crashes.
   if (ok) lab.done.written = {says: `x=${value}`, crashes: 0};
   lab.done.slow ||= ok && disk_ms > 0;
   lab.done.stuck ||= !ok && lab.servers.filter(isStopped).length > lab.servers.length / 2;
@@ -359,9 +360,9 @@ function wordOf([term, mark, command]) {
   // A simulated log can hold only writes of the form KEY=VALUE. Append "=" to any other
   // command, such as "delete x", so that its text still appears in the log.
   const pair = command.includes('=') ? command : `${command}=`;
-  // raftd abbreviates a long value, and ends it with a note such as "... (900 bytes)". Remove the
-  // 20 characters before that note, so that the simulator can display the value without cutting off
-  // the note.
+  // raftd abbreviates a long value, and appends a note such as "... (900 bytes)". The simulator
+  // also limits a value's length, and would cut off that note. Remove 20 more characters to make
+  // room for it.
   const says = {n: 'no-op', c: 'members'}[mark] || (command && pair.replace(/(?:\\x..|[^\\]){20}(?=\.\.\. \(\d+ bytes\)$)/, '')
     .replace(/[ ,;]/g, (c) => `\\x${c.charCodeAt(0).toString(16)}`));
   return says ? `${term}:${says}` : term;
@@ -396,8 +397,8 @@ const drawButtons = (list) => list.map(([key, name, act, pressed]) => element('b
   renderLab();
 }}, name));
 
-// Returns the current state of the server shown as number `id` (from 1), even while the user is
-// viewing the past. If that server has left the cluster, returns its old state.
+// The user may click a server while viewing an earlier moment. Given that server's display number,
+// returns its present state. If it has since left the cluster, returns the state on display.
 function serverNow(id) {
   const shown = shownServers()[id - 1];
   return lab.servers.find(({key}) => key === shown.key) || shown;
@@ -424,8 +425,9 @@ function drawMoment([time, servers]) {
 
 function renderLab() {
   const {servers, tool, past} = lab, own = servers.find(({http}) => http?.endsWith(`:${location.port}`));
-  // True if the server that hosts this page has a cut link to a peer, or has missed the latest
-  // election. Its diagnosis of the cluster would be misleading, so we hide it.
+  // The panel "What this server is waiting for" describes the server that hosts this page. Leave
+  // the panel empty if that server has a cut link or an outdated term, because its view would
+  // mislead.
   const isAlone = own?.cut.length > 0 || own?.term < newestLeader()?.term;
   drawMoment(past || [Infinity, servers]);
   drawPast();

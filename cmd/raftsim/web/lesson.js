@@ -1,10 +1,12 @@
 /* lesson.js - plays the lessons that show what each Raft rule is for.
  *
  * A lesson is a captioned scenario in which one rule is disabled
- * (tests/scenarios/without-RULE.raft). The user can turn the rule back on to compare. */
+ * (tests/scenarios/without-RULE.raft). The user can turn the rule back on at any step to compare,
+ * so both versions must have the same steps. */
 
-// The three kinds of Raft rule, each with the heading and definition to display. A lesson's first
-// caption names its kind, as in "Safety:".
+// Each Raft rule is needed for safety, is needed for liveness, or is redundant. This table has a
+// [heading, definition] for each kind. A lesson's first caption starts with the kind of its rule,
+// as in "Safety:".
 const RULE_KINDS = {
   Safety: ['Rules for safety', 'Safety means that nothing bad ever happens: no committed write is lost, and no client gets a wrong answer.'],
   Liveness: ['Rules for liveness', 'Liveness means that something good eventually happens: a leader is elected, and writes are committed and applied.'],
@@ -13,8 +15,8 @@ const RULE_KINDS = {
 // How long playback shows each step. The text of earlier steps stays on display.
 const LESSON_STEP_MS = 2500;
 
-// Returns the name of the scenario that teaches the Raft rule `tag`, such as "without-rv2" for
-// RV_2. That scenario disables the rule. Pass 'with' to get the version that keeps the rule
+// Returns the scenario name of the lesson about the Raft rule `tag`. For RV_2, "without-rv2" runs
+// with the rule disabled. If `variant` is 'with', the result is "with-rv2", which runs with it
 // enabled.
 const lessonName = (tag, variant = 'without') => `${variant}-${tag.toLowerCase().replace(/[_.]/, '')}`;
 const hasLesson = (tag) => scenarios.has(lessonName(tag));
@@ -68,19 +70,20 @@ function eventsOfStep() {
 // shows several events as one step, returns the messages of all those events.
 const waysHere = () => (lessonHere() ? eventsOfStep().flatMap(({ways}) => ways) : view.ways);
 
-// A lesson is a scenario that turns off one Raft rule to show what goes wrong, such as a lost
-// write. Returns true if the page is now showing that outcome.
+// A lesson is a scenario that turns off one Raft rule, and ends by showing the harm, such as a lost
+// write. Returns true if that harm is on display. Always false for a redundant rule.
 function showsDamage() {
   const lesson = lessonHere();
   return Boolean(lesson) && !lesson.hasRule && lesson.kind !== 'Redundant' && isAtEnd();
 }
 
-// Returns the client's latest request, for ring.js to draw. Some lessons end with a read that
-// returns an old value, because a Raft rule is off. That read is marked as stale.
+// Returns the client's latest request, for ring.js to draw. A read is marked as stale if it is on
+// display while a lesson shows the harm of disabling a Raft rule.
 const clientHere = () => view.client && {...view.client, isStale: view.client.isRead && showsDamage()};
 
-// Finds committed entries that the current leader lacks, which is possible only with a Raft rule
-// disabled. Returns {id, index} for each copy of such an entry on a server.
+// Finds committed entries that the newest leader lacks, as can happen in a lesson that disables a
+// Raft rule. Returns {id, index} for each server's copy of such an entry. Outside a lesson, returns
+// [].
 function lostEntries() {
   const leader = leaderHere();
   if (!lessonHere() || !leader) return [];
@@ -160,7 +163,8 @@ function labelOf(step) {
 }
 
 // Returns the lesson's caption for the current event, and the Raft rules evaluated since the
-// previous caption. Returns undefined if the event has no caption.
+// previous caption, in the form of `news` in play.js. Returns undefined outside a lesson, or if the
+// event has no caption.
 function lessonNews() {
   const step = lessonStepAt(view.position);
   if (!step) return undefined;

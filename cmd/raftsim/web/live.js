@@ -34,8 +34,9 @@ function noteChanges({leader, term, members, snapshot}) {
   note('members', `The members are ${[...names.values()].join(', ')}.`);
   for (const {id, up} of members) {
     const heard = `${names.get(id)} is reachable again.`;
-    // A new member counts as reachable from the start. This keeps us from announcing "reachable
-    // again" for a member that was never down.
+    // note() adds a sentence to the event list only if it differs from the last one about that
+    // member. Pretend that we have already said "reachable again" about a new member, so that this
+    // is not listed.
     live.known[id] ??= heard;
     note(id, up === false ? `${names.get(id)} is unreachable.` : heard);
   }
@@ -58,8 +59,8 @@ async function findAnother() {
   const others = (live.cluster ? live.cluster.members : []).map(({http}) => http)
     .filter((http) => http && http !== location.host);
   try {
-    // Find a member that is still alive, to move the page there. In no-cors mode we cannot read the
-    // responses, but any response at all shows that its server is up.
+    // Find a running member from which the browser can reload this page. In no-cors mode we cannot
+    // read the responses, but any response shows that its server is up.
     const another = await Promise.any(others.map((http) =>
       fetch(`http://${http}/livez`, {mode: 'no-cors', signal: AbortSignal.timeout(1000)}).then(() => http)));
     if (!byId('live').hidden) location.replace(addressAt(another));
@@ -92,8 +93,9 @@ async function pollForever() {
 
 /* ---- Rendering ----------------------------------------------------------- */
 
-// This function converts the members in a response to GET /cluster into the form that the page
-// draws. It leaves out a follower's replication progress if that is unknown.
+// Converts the members in a response to GET /cluster into the form that the page draws. Leaves out
+// a follower's replication progress if that is unknown. Only the leader knows it, once the follower
+// has replied.
 const serversOf = ({term, members}) => members.map(({name, raft, role, up, match, lag, ...member}) => ({
   ...member, raft, name: name || raft,
   ...(up === false ? {role: 'unheard'} : {role, term}),
@@ -123,11 +125,11 @@ function commandsFor(chosen, servers) {
   // The user will paste our suggested commands into a shell. Server addresses appear in those
   // commands, so they must have no characters that are special to the shell.
   const isPlain = ({http, raft}) => /^[\w.:-]+ [\w.:-]+$/.test(`${http} ${raft}`);
-  // Returns true if the server seems to come from `make cluster`, which uses the names node1 to
-  // node9. Only then do we know where its pid file and data are.
+  // Running `make cluster` starts local servers named node1 to node9. Returns true for such a name,
+  // because we then know where the server's pid file and data are.
   const isOurs = ({name}) => /^node[1-9]$/.test(name);
-  // Offer the "Crash" and "Shut down" shell commands only if the server is up. With `raftd --lab`
-  // they are unnecessary, because the user can crash a server by clicking it.
+  // Suggest commands that stop the server only if it is up. Omit them if fault injection is enabled
+  // (`raftd --lab`), because the user can then crash a server by clicking it.
   const isUp = chosen.role !== 'unheard' && !lab.isOpen;
   const transfer = chosen.role === 'leader' ? ' (it transfers leadership first)' : '';
   const dead = lab.isOpen ? lab.servers.filter(({role}) => role === 'down')

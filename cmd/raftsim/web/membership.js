@@ -50,12 +50,13 @@ function describeConfigEntry(server, index) {
 
 /* ---- Displayed configurations -------------------------------------------- */
 
-// Servers can disagree about the configuration, so the page must choose whose view to show. Returns
-// a list of the chosen servers. It is empty if no server has a configuration yet.
+// Servers can disagree about the configuration. Returns the servers whose configurations the page
+// shows: all leaders, or else the one server that seems most current. The list may be empty.
 function referenceServers(servers) {
   const newestFirst = (role) => servers.filter((server) => server.role === role).sort((a, b) => b.term - a.term);
   const lastTerm = ({log}) => log.at(-1)?.[0] || 0;
-  // Prefer the leader. If an outdated leader has not stepped down yet, return both leaders.
+  // Show the configuration of every leader, highest term first. There can be several, if an
+  // outdated leader has not stepped down yet.
   if (newestFirst('leader').length > 0) return newestFirst('leader');
   const byLog = servers.filter(({voters}) => voters).sort((a, b) => lastTerm(b) - lastTerm(a) || b.log.length - a.log.length);
   // There is no leader, so show the configuration of the candidate with the highest term. If there
@@ -67,8 +68,9 @@ function referenceServers(servers) {
 // '' if there has been no membership change.
 function configNameOf({config, voters}, servers) {
   if (config || !voters) return config;
-  // The simulator has not named this configuration. It starts naming them once it sees a server in
-  // C_old,new, but it can miss a very brief transition. So search the logs for a C_old,new entry.
+  // The simulator fills in `config` only once some server has used C_old,new. With a Raft rule
+  // disabled, that may not happen. A C_old,new log entry lists the voters of C_new, so compare this
+  // server's voters with those.
   const joint = servers.flatMap(({log}) => log.slice(-LATEST)).find((entry) => entry[3]?.newVoters);
   if (!joint) return '';
   return voters === joint[3].newVoters ? 'C_new' : 'C_old';
@@ -95,8 +97,8 @@ function membershipOf(server, servers) {
   };
 }
 
-// Returns a server's progress towards a majority, as {what: a label, set: the servers counted}. A
-// candidate counts its votes. A leader counts the servers that have stored its last entry. Returns
+// Returns a candidate's or leader's progress towards a majority. `set` holds the servers that voted
+// for the candidate, or that stored the leader's last entry. `what` is a label for display. Returns
 // undefined if there is nothing to count.
 function tallyOf({role, votes, peers, log}) {
   if (role === 'candidate') return {what: 'Vote granted', set: votes};
@@ -110,9 +112,9 @@ function tallyOf({role, votes, peers, log}) {
 function majoritiesOf(servers) {
   return referenceServers(servers).filter(({learners}) => learners || isInTransition(servers)).map((server) => {
     const {id, role, voters, newVoters, learners, log} = server;
-    // Leave the configuration unnamed while new servers catch up as learners. It could still be
-    // named "C_new" from the previous membership change, which would make the current change look
-    // finished.
+    // The panel labels a configuration C_old, C_old,new or C_new. Omit the label while new servers
+    // catch up as learners. It could still say C_new from the previous change, as if this change
+    // were finished.
     const name = learners && !newVoters ? '' : configNameOf(server, servers);
     return {id, role, name, voters, newVoters, learners, index: configIndexBefore({log}, log.length + 1), tally: tallyOf(server)};
   });

@@ -60,20 +60,22 @@ function drawnOf(messages) {
   });
 }
 
-// Schedules an animation. The argument lists message events and role changes in order (see
-// put_ways() in web_view.c). Returns {waves: the messages with their start and end times, turns:
-// the timed changes to servers}.
+// Works out the timing for the animation of one scenario event. `ways` lists what happened, in
+// order (see put_ways() in web_view.c).
+//
+// In the result, `waves` says when each message starts and stops moving. `turns` says when to
+// update each server's role, term or votes.
 function wavesOf(ways) {
-  // The map `left` holds each message's departure time, by message number. A delivery takes one
-  // unit of time.
+  // `left` maps a message's number to the time at which it leaves its sender. Time is counted in
+  // trips: a message takes 1 to reach its receiver.
   const left = new Map(), waves = [], turns = [];
   let now = 0;
   for (const [number, second, text, term] of ways) {
     if (number === 0 && term !== undefined) {
       turns.push({at: now, id: second, role: text, term, votes: text === 'candidate' ? 1 << (second - 1) : undefined});
     } else if (text === undefined) {
-      // A message was sent. It departs at the time of the latest delivery, so a reply starts to
-      // move when its request arrives.
+      // A message was sent. Start moving it once all messages delivered so far have arrived on
+      // screen, so that a reply never leaves before its request arrives.
       left.set(number, now);
     } else {
       const begins = left.get(number) || 0, message = messageOf(`w${number}`, text);

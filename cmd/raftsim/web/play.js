@@ -4,15 +4,16 @@
 let ring;
 const time = {isRunning: false, isFlow: false, isReplay: false, speed: 1, due: 0, timer: undefined};
 // The narration of the current event.
-// - `now`: the main sentence on display
-// - `told`: the simulator's own account
-// - `before`: what led up to the event
+// - `now`: the headline on display
+// - `told`: the simulator's sentences about what the servers did, or ''; often used as the headline
+// - `before`: the smaller line below the headline, which often says what led up to the event
 // - `rules`: the Raft rules evaluated
-// - `place`: the playback position
+// - `place`: the position on the playback slider
 const news = {now: '', told: '', before: '', rules: [], place: LAST};
-// The time between heartbeats at normal playback speed.
+// The real time between heartbeats at normal playback speed.
 const BEAT_MS = 2400,
-  // The width on the playback slider, in ticks, of an event that takes no time, such as a crash.
+  // The playback slider is measured in ticks. An event such as a crash takes no time but needs room
+  // on the slider, so it counts as this many ticks.
   EVENT = 5;
 
 /* ---- Event descriptions -------------------------------------------------- */
@@ -28,7 +29,7 @@ function readNews(flows) {
     return;
   }
   const isFlow = Boolean(flowHere());
-  // An `expect` command only checks the state, so show the text for the command before it.
+  // An `expect` command only checks the cluster's state, so narrate the preceding event instead.
   let seen = view;
   for (let i = view.position; seen.event.startsWith('expect') && i > 1;) seen = simulator.look(--i);
   const weight = Math.max(0, ...seen.says.map(([of]) => of));
@@ -36,12 +37,14 @@ function readNews(flows) {
   if (flows && isFlow && weight < 2 && !harm) return;
   const important = seen.says.filter(([of]) => of === weight).map(([, text]) => text);
   const isPlain = weight < 2 && (isFlow || /^(cut|heal)/.test(seen.event));
-  // The page's headline has room for only one or two sentences. Take the latest of the important
-  // ones.
+  // The simulator describes an event in sentences, and rates them: a commit outranks a heartbeat.
+  // The headline has room for only the last one or two of the top-rated sentences.
   const told = isPlain ? '' : important.splice(isFlow ? -1 : -2).join(' ');
-  // Choose the main sentence that narrates this event. In order of preference, it is a safety
-  // violation, the effect of toggling a Raft rule, the simulator's account, or a description of the
-  // command.
+  // Choose the headline. Use the first of these that exists:
+  // 1. a safety violation;
+  // 2. what changed because the user switched a Raft rule on or off;
+  // 3. what the servers did;
+  // 4. a description of the scenario's command.
   const now = harm?.[0] || (whole.differs?.event === view.position && whole.differs.text) || told || captionOf(seen);
   const place = placeOf(view.position, ticks || undefined), isNext = place > news.place;
   if (now === news.now && isNext) return;
@@ -67,8 +70,8 @@ function drawWhy(all) {
 
 /* ---- Playback slider ----------------------------------------------------- */
 
-// Returns an event's width on the playback slider. A timed `run` command is as wide as its number
-// of ticks. All other events have the same fixed width.
+// Returns an event's width on the playback slider. A command like `run 10 delay=2` is as wide as
+// its number of ticks. All other events have the same fixed width.
 const lengthOf = (event) => (event === 0 ? 0 : whole.flows[event]?.ticks || EVENT);
 
 function placeOf(event, count = lengthOf(event)) {
@@ -89,7 +92,7 @@ function lookAtPlace(place) {
 // terms of the servers that are leaders at that moment.
 function termsLed() {
   const led = whole.led.map(([event, count, id, term]) => [placeOf(event, whole.flows[event] ? count : 0), id, term]);
-  // The result is drawn as a timeline of leaders. While a quiz question is unanswered, show no
+  // The page draws `moments` as a timeline of leaders. While a quiz question is unanswered, show no
   // leaders beyond the current event, because they could give away the answer.
   const moments = Array.from({length: placeOf(whole.end)}, () => []), last = hidesEnd() ? placeOf(view.position) : moments.length;
   led.forEach(([from, id, term], i) => {
@@ -105,8 +108,8 @@ const told = (verb) => whole.told.filter(([, what]) => what === verb);
 // Returns the scenario's chapters, each as [event number, title]. A line `mark TITLE` in the
 // scenario starts a chapter.
 function chapters() {
-  // Chapters are the points in a scenario that PageUp and PageDown jump to. In a guided lesson,
-  // they are untitled and start wherever playback pauses.
+  // PageUp and PageDown jump between chapters. A lesson about a Raft rule (lesson.js) pauses at its
+  // key steps, so use those as untitled chapters.
   if (lessonHere()) return lessonHere().steps.filter(({pauses}) => pauses).map(({at}) => [at, '']);
   return told('mark').map(([position, , text]) => [position + 1, text]);
 }
@@ -121,7 +124,8 @@ function chapterHere() {
   return view.position < last ? /^\(\w\)|/.exec(all[i][1])[0] : all[i][1];
 }
 
-// Returns the current message delay in ticks, or undefined if messages wait for manual delivery.
+// Returns the message delay in ticks, as set by the latest `run N delay=D` up to the event on
+// display. Returns undefined if there is none: the user then delivers messages by clicking them.
 const delayHere = () => whole.flows.slice(0, view.position + 1).findLast(Boolean)?.delay;
 
 function clusterHere() {
@@ -133,8 +137,8 @@ function clusterHere() {
 function drawSaid() {
   const questions = withAnswers(whole), {position} = view;
   redraw('questions', [questions, position, whole.end], drawQuestions);
-  // True if the user has answered a quiz question, and the current event reveals the right answer.
-  // The next event's caption usually explains that answer, so we show that caption now too.
+  // True if this event reveals the solution to a quiz question that the user has answered.
+  // Scenarios usually explain a solution one event later, so show that explanation early.
   const isTold = questions.some(({known, given}) => known === position && given);
   put(byId('said'), {text: told('say').filter(([at]) => at === position || (isTold && at === position + 1))
     .map(([, , text]) => text).join(' ')});
@@ -147,8 +151,8 @@ function drawTime() {
   byId('next').disabled = isAtEnd();
   byId('undo').disabled = former.length === 0;
   const slider = byId('position');
-  // Move the slider to the current position. At the scenario's end, playback keeps appending ticks
-  // so that the cluster stays running. The slider can then just stay at its right end.
+  // Move the slider to the current position. Skip this while playback runs on past the scenario's
+  // end, because the slider then just stays at its right end.
   if (!isAtEnd() || slider.value !== slider.max || !time.isRunning) {
     Object.assign(slider, {max: placeOf(whole.end), value: placeOf(view.position, ticks || undefined)});
   }
@@ -290,8 +294,9 @@ function run() {
     pause();
   } else {
     if (lessonHere() && isAtEnd()) look(0);
-    // If the scenario in the editor has an error, we play the last valid version. Playback may
-    // append ticks to that version and copy it into the editor. So save the user's text for Undo.
+    // If the editor's text has an error, we play the last valid scenario. Playing past its end adds
+    // a `run` command or lengthens one, which overwrites the editor. Save the user's text first,
+    // for Undo.
     if (story !== played) former.push([story, view.position, ticks]);
     Object.assign(time, {isRunning: true, due: 0, isReplay: view.position < whole.end});
     goOnIn(0);
@@ -323,7 +328,7 @@ const isOwn = () => !/^\s*title\s/mi.test(played);
 let own = [FIRST];
 
 function openText(text) {
-  // Cancel the search for a safety violation (without.js), if one is running.
+  // Cancel any random search that the "Find another example" button has started.
   goWithout.player = undefined;
   if (isOwn()) own = [story, view.position, ticks || undefined];
   byId('stories').close();

@@ -22,8 +22,9 @@ const hidesEnd = () => !isSpoiled && withAnswers(whole).some(isOpen);
 function reasonOf({asked, known, what}) {
   const [, id] = /^S(\d+)\.vote$/.exec(what) || [];
   const voteAt = (event) => simulator.look(event).servers[id - 1].vote;
-  // Event number `known` normally reveals the answer to the quiz question. For a question about a
-  // vote, go back to the event in which the server voted, because that event shows why.
+  // `known` is the number of the event that reveals the solution. If the question is about a
+  // server's vote, choose the event in which it voted instead. That may be earlier, and shows the
+  // reason.
   let at = known;
   if (id && voteAt(asked) !== voteAt(known)) while (voteAt(at - 1) === voteAt(known)) at--;
   return at;

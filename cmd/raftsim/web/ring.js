@@ -13,9 +13,9 @@ const RING = {width: 600, height: 540, x: 229, y: 198, radius: 57};
 // style.css uses as classes, are replaced with clearer ones.
 const roleName = (role) => ({asking: 'PreVote', unheard: 'unreachable'}[role] || role);
 
-// Returns the small labels to draw on a server. The upper one names its latest configuration ("uses
-// C_old"). The lower one shows which configurations include it ("in C_new"), or the progress of an
-// incoming snapshot.
+// Returns the small labels to draw on a server. The upper one says which configuration the server
+// itself follows ("uses C_old"). The lower one says where it is a voter ("in C_new"), or shows an
+// incoming snapshot's progress.
 function badgesOf({uses, belongsTo, incomingSnapshot}) {
   const upper = {text: uses, y: -RING.radius - 2}, lower = {text: belongsTo, y: RING.radius + 4};
   if (incomingSnapshot) {
@@ -54,7 +54,7 @@ function describeWrite({asked, told}) {
 // Returns three texts about a client's read. The page draws `label`, and shows `request` and
 // `outcome` in a tooltip.
 function describeRead({asked, told, value, isStale}) {
-  // `value` is what the server answered, and `isStale` is true if that value was out of date.
+  // `asked` is the key that the client tried to read, and `value` is the server's answer.
   const key = readable(asked), result = readable(value ?? 'none');
   const [status, outcome] = {
     nothing: [' …', 'The client is waiting for a reply.'],
@@ -118,8 +118,8 @@ class Ring {
     put(title, {text: `A client sent ${request} to ${this.nameOf(client.server)}. ${outcome}`});
   }
 
-  // Creates the drawing for messages going from server `a` to server `b`. It is a line from `a` to
-  // the midpoint between them. The opposite direction gets the other half.
+  // The line between two servers has two halves, one for each direction. Creates the half next to
+  // `a`, which shows whether messages from `a` can reach `b`.
   makeLink(a, b) {
     // Clicking the line between two servers calls the `cut` callback, which blocks or unblocks
     // messages from server `a` to server `b`.
@@ -163,12 +163,12 @@ class Ring {
     put(label, {text});
   }
 
-  // Draws a server. A candidate or leader has one dot per voter, filled if that voter granted its
-  // vote.
+  // Draws a server. A candidate or leader has one dot per voter, filled if that voter is in the bit
+  // mask `votes`. A simulated server also has the fields from membershipOf().
   drawServer(place, {id, name, role, term, votes = 0, voters = 0, newVoters = 0, ...server}) {
     const {x, y} = this.places.get(id), [, , timer, nameText, roleText, termText, dots, badges] = place.children;
-    // `voters` and `newVoters` are bit masks of the servers that may vote. `votes` is a bit mask of
-    // those that voted for this server.
+    // The servers that may vote. During joint consensus, the bit mask `voters` is C_old and
+    // `newVoters` is C_new. At other times `newVoters` is 0.
     const asked = role === 'candidate' || role === 'leader'
       ? this.cluster.servers.filter((other) => has(voters | newVoters, other.id)) : [];
     const isOut = server.isMember === false, labels = badgesOf(server);
@@ -205,7 +205,8 @@ class Ring {
   // moves the message to the receiver. `ms` is the number of milliseconds per simulated tick, or 0
   // while playback is paused.
   drawMessage(place, {from, to, at, perTick = 0}, ms) {
-    // `at` runs from 0 at the sender to 1 at the receiver, and grows by `perTick` in each tick.
+    // `at` is the message's position, from 0 at the sender to 1 at the receiver. It grows by
+    // `perTick` in each tick.
     const speed = ms && perTick / ms;
     if (speed && place.speed === speed) return; // already animating at this speed
     const a = this.places.get(from), b = this.places.get(to), length = Math.hypot(b.x - a.x, b.y - a.y);

@@ -21,8 +21,8 @@ let played = FIRST;
 let whole;
 // The cluster state on display, as printed by web_view.c.
 let view;
-// How many ticks of the current `run` command have been played. For example, this is 4 when
-// playback is four ticks into `run 10 delay=2`. It is 0 for other commands.
+// A command like `run 10 delay=2` is played tick by tick, and the code calls it a "flow". This is
+// the number of its ticks played so far. It is 0 for other commands.
 let ticks = 0;
 // The undo stack. Each element saves a scenario's text and the playback position in it, as the
 // arguments for change().
@@ -39,8 +39,8 @@ function readEvents(text, {lines}) {
   })};
 }
 
-// Returns the scenario's text, shortened so that it ends `count` ticks into a `run` command. `flow`
-// gives that command's line number and message delay.
+// Returns the scenario's text up to a `run` command, with that command changed to last `count`
+// ticks. `flow` gives the command's line number and message delay.
 //
 // For example, with a count of 4, `run 10 delay=2` becomes `run 4 delay=2`.
 const cut = (flow, count) =>
@@ -49,8 +49,8 @@ const cut = (flow, count) =>
 const flowHere = () => whole.flows[view.position];
 const isAtEnd = () => view.position === whole.end && ticks >= (flowHere()?.ticks || 0);
 
-// Goes to event number `event`, and fetches the cluster's state after it. An event such as `run 10
-// delay=2` lasts several ticks. Pass `count` to stop after that many of them.
+// Goes to the scenario's command number `event`, and fetches the cluster's state after it. For a
+// command like `run 10 delay=2`, stops after at most `count` ticks.
 function look(event, count = MOST_TICKS) {
   const flow = whole.flows[Math.min(event, whole.end)];
   ticks = flow ? Math.min(flow.ticks, Math.max(count, 1)) : 0;
@@ -73,7 +73,7 @@ function load(text, event = LAST, count = MOST_TICKS) {
   return seen.error || '';
 }
 
-// Returns the scenario's text up to the position on display.
+// Returns the part of the scenario's text that has been played so far.
 function textHere() {
   const flow = flowHere();
   return flow ? cut(flow, ticks).trimEnd() : decode(encode(played).slice(0, view.kept));
@@ -112,12 +112,12 @@ function happen(line) {
   return render();
 }
 
-// Undoes the last change. If the undo stack is empty, as after opening a link, removes the
-// scenario's last line.
+// Undoes the last change. If there is none, as when the page has just loaded a scenario from its
+// URL, removes the scenario's last line.
 function undo() {
   const [text, event, count] = former.pop() || [story.trimEnd().replace(/[^\n]*$/, '')];
-  // change() adds to the undo stack whenever the scenario's text changes, but an undo must not do
-  // that. So store the restored text first, and change() will see no difference.
+  // Set `story` before calling change(). Otherwise change() would take this for a new edit, and
+  // push it onto the undo stack.
   story = text;
   change(text, event, count);
 }
@@ -128,9 +128,9 @@ function undo() {
 // that a reply arrives well before the next heartbeat.
 const usualDelay = () => Math.max(1, Math.round(view.heartbeat / 6));
 
-// Advances playback by one step. A step is normally one scenario command, but `run 10 delay=2`
-// takes ten steps of one tick each. At the scenario's end, adds a tick so that the cluster keeps
-// running.
+// Advances playback by one scenario command. A command like `run 10 delay=2` lasts 10 ticks, and
+// advances by only one tick per call. At the end, extends the scenario by a tick, so that the
+// cluster keeps running.
 function goOn() {
   const flow = flowHere();
   if (flow && (ticks < flow.ticks || (view.position === whole.end && ticks < MOST_TICKS))) {
@@ -188,10 +188,12 @@ function linkHere() {
 const decodeLink = (text) => { try { return decodeURIComponent(text); } catch { return undefined; } };
 
 // Returns the scenario that the URL refers to and the position to show, as {text, event, count}.
-// Returns undefined if the URL has no scenario.
+// For a truncated URL, returns {text, problem} with an error message. Returns undefined if the URL
+// has no scenario.
 function readLink() {
-  // The URL fragment has the form #SCENARIO@EVENT.TICKS, where TICKS counts from the start of that
-  // event. SCENARIO is either the name of a built-in scenario or a whole scenario's text.
+  // The URL fragment is #SCENARIO@EVENT.TICKS. SCENARIO is a built-in scenario's name or a whole
+  // scenario's text. If event number EVENT is a command like `run 10 delay=2`, TICKS says how far
+  // it has run.
   const [, text, event, count] = /^#?(.*?)(?:@(\d+)(?:\.(\d+))?)?$/.exec(location.hash.split('&')[0]);
   if (!text) return undefined;
   const known = scenarios.get(text), named = known || decodeLink(text);
@@ -209,11 +211,12 @@ function readLink() {
 
 /* ---- Page reloads -------------------------------------------------------- */
 
-// The URL fragment that we last put in the address bar. After a reload, we restore the saved
-// playback position only if the browser is still at this fragment.
+// The URL fragment that we last put in the address bar. save() stores it in sessionStorage with the
+// playback state. A reload restores that state only if the URL has this fragment or the previous
+// one.
 let address = location.hash;
-// The URL fragment before our latest change. A reload right after that change may still load the
-// old URL. We remember it so that such a reload also restores the playback position.
+// The URL fragment before our latest change. A reload that begins just as we change the URL still
+// loads the old one. So the saved playback state must count as valid for this fragment too.
 let previousAddress = address;
 
 function showLink() {
@@ -223,8 +226,8 @@ function showLink() {
   byId('whole').href = linkHere();
 }
 
-// Saves the playback state in sessionStorage. Users share the page's URL, so private state such as
-// quiz answers must not go there.
+// Saves the playback state, including quiz answers, so that it survives a reload. We use
+// sessionStorage for this, because users share the page's URL with others.
 function save() {
   const all = {address, previousAddress, text: story, event: view.position, count: ticks, former: former.slice(-30),
     answered: [...answered], reached: [...reached], isRunning: time.isRunning};
@@ -233,8 +236,8 @@ function save() {
 
 function readSaved() {
   const isReload = performance.getEntriesByType('navigation')[0].type === 'reload';
-  // The state that save() stored. It stays undefined if the browser blocks
-  // sessionStorage.
+  // The scenario, playback position and quiz answers from before the reload. This stays undefined
+  // if the browser blocks sessionStorage.
   let all;
   try { all = JSON.parse(sessionStorage.getItem('raft')); } catch { /* storage is blocked, so nothing was saved */ }
   return isReload && [all?.address, all?.previousAddress].includes(location.hash) ? all : undefined;

@@ -49,8 +49,9 @@ static void put_network(FILE *out, const struct cluster_state *now)
 
 /* ---- The client ---------------------------------------------------------- */
 
-/* What the client has been told about its request, indexed by enum
- * player_outcome. A client that is still waiting has been told "nothing". */
+/* The JSON name of each outcome of a client request, indexed by enum
+ * player_outcome. Index 0 means that the client is still waiting for a
+ * reply. */
 static const char *const outcome_names[] = {"nothing", "done", "refused",
                                             "unknown"};
 
@@ -96,9 +97,9 @@ static void put_write(FILE *out, const struct timeline *timeline,
     fputc('}', out);
 }
 
-/* Returns the result of the client read that was sent in event number
- * `position`. If the read is still pending, the result is all zeros. If the
- * server crashed first, the result's `outcome` field is PLAYER_UNKNOWN. */
+/* Returns the result so far of the client read that was sent in event number
+ * `position`. Its `outcome` is 0 while the read is pending, and PLAYER_UNKNOWN
+ * if the server crashed before it replied. */
 static struct player_client_result read_result(const struct timeline *timeline,
                                                size_t position,
                                                size_t server_index)
@@ -196,9 +197,15 @@ static void put_sentences(FILE *out, const struct timeline *timeline)
     fputc(']', out);
 }
 
-/* Prints a JSON array of what happened during the current scenario command:
- * messages sent, delivered or lost, and role changes. The web UI animates these
- * items in order. */
+/* Prints a JSON list of what happened during the current scenario command, for
+ * the web UI to animate in order. The simulator numbers all messages, and each
+ * element has one of these forms:
+ *
+ *   [7]                 message 7 was sent
+ *   [7,1,text]          message 7, described by `text`, was delivered
+ *   [7,0,text]          message 7 was lost
+ *   [0,id,role,term]    server `id` changed state, and has this role and term
+ */
 static void put_ways(FILE *out, const struct timeline *timeline)
 {
     enum { MAX_EVENTS = 200 };
@@ -214,20 +221,13 @@ static void put_ways(FILE *out, const struct timeline *timeline)
             event->state == NULL) {
             continue;
         }
-        /* Each item is a JSON array that starts with a message number, or with
-         * 0 for a role change. A sent message needs nothing more: [7] means
-         * that message 7 was sent. */
         fprintf(out, "%s[%llu", separator, (ull)event->number);
         separator = ",";
         if (event->state != NULL) {
-            /* For a role change, add the server's number, its new role and its
-             * term to the JSON array. */
             fprintf(out, ",%zu,\"%s\",%llu", event->server_index + 1,
                     server_state_role_text(event->state),
                     (ull)event->state->current_term);
         } else if (event->what == SIM_RECEIVED) {
-            /* A delivery is [message number, 1, description]. A lost message
-             * has 0 in place of the 1. */
             fprintf(out, ",%d,", event->delivery == SIM_ARRIVED);
             escape_json(out, recording_routed_message_text(timeline->recording,
                                                            event->message));

@@ -14,9 +14,9 @@
 struct web_view {
     struct scenario *scenario; /* NULL until a scenario is played */
     struct timeline timeline;
-    /* True if web_view_advance_and_print() has simulated extra ticks, but could
-     * not add them to the scenario's last command. The next web_view_play()
-     * must then simulate from the start. */
+    /* True if the simulation has run past the end of `scenario`, so that the
+     * two no longer match. The next web_view_play() must then start over. Only
+     * web_view_advance_and_print() sets this. */
     bool is_ahead;
 };
 
@@ -32,18 +32,18 @@ size_t web_view_play(struct web_view *web_view, const char *text,
 void web_view_close(struct web_view *web_view);
 
 /* Prints event number `position`, and the cluster's state after it, as a JSON
- * object. Includes only the last max_entries entries of each log. */
+ * object. Includes only the last max_entries entries of each log.
+ *
+ * Pass 0 as max_entries to get everything: whole logs, and the scenario's
+ * title, line numbers and quiz questions. */
 void web_view_print(FILE *out, struct web_view *web_view, size_t position,
-                    /* A max_entries of 0 prints whole logs. It also adds facts
-                     * about the scenario itself, such as its title and quiz
-                     * questions. */
                     size_t max_entries);
 
-/* Lets the scenario's final `run` command continue for `ticks` more ticks, so
- * that `run 10 delay=2` might become `run 13 delay=2`. The scenario must end
- * with such a command.
+/* Runs the cluster for `ticks` more ticks. Prints the same JSON as
+ * web_view_print(), but reports only what happened in those ticks.
  *
- * Then prints like web_view_print(), but describes only the new ticks. */
+ * The scenario must end with a command like `run 10 delay=2`, whose tick count
+ * is increased to match. */
 void web_view_advance_and_print(FILE *out, struct web_view *web_view,
                                 uint64_t ticks, size_t max_entries);
 

@@ -1,9 +1,9 @@
 /* without.js - lets the user turn off one of Raft's rules, and searches random scenarios for a
  * resulting safety violation (Figure 3 of the Raft paper). */
 
-// The page can disable a Raft rule, and try random scenarios until one violates safety. These are
-// the rules for which that soon succeeds. For example, RV_2 is RequestVote's step 2 (see
-// raft/rules.h).
+// The Raft rules for which a random search quickly finds a safety violation once the rule is
+// disabled (see raft/rules.h for the names). Other rules protect only liveness, or need events that
+// the search does not generate, such as reads.
 const SEARCHABLE = ['RV_2', 'CND_2', 'UP_1', 'LDR_4', 'CM_1', 'PS_1', 'AE_1', 'AE_2', 'AE_3'];
 // Matches the scenario option that turns a Raft rule off (without=RULE) or on (with=RULE). The
 // groups capture the start of the line, the word "with" or "without", and the rule's name.
@@ -114,8 +114,8 @@ function switchRule() {
 const searchButton = (tag) => (SEARCHABLE.includes(tag)
   ? [element('button', {class: 'link', 'data-search': tag, click: () => goWithout(tag)}, 'Find another example')] : []);
 
-// Draws the checkbox that turns a Raft rule on or off. The scenario names that rule in its options,
-// with `with=RULE` or `without=RULE`. If it names none, there is no checkbox.
+// If the scenario has the option `with=RULE` or `without=RULE`, draws a checkbox that turns that
+// Raft rule on and off.
 function drawSwitch(text = played) {
   const [, , variant, name] = TRIAL.exec(text) || [], isLesson = text === played && Boolean(lessonHere());
   redraw('switch', [variant, name, isLesson], () => {

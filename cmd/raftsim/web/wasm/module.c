@@ -77,9 +77,9 @@ static void play_scenario(FILE *out)
     fputs(error.text, out);
 }
 
-/* Defines play() for JavaScript. It plays the scenario text that JavaScript has
- * copied into the buffer allocated by room(). Returns "" on success, or a
- * message describing the syntax error. */
+/* Exports a function play() to JavaScript. It plays the scenario text that
+ * JavaScript has copied into the module's buffer (see room()). Returns "" on
+ * success, or a message describing the syntax error. */
 ANSWER(play, (void), play_scenario(out))
 
 /* Returns JSON for the event at `position`, or for the last event if the
@@ -87,9 +87,9 @@ ANSWER(play, (void), play_scenario(out))
 ANSWER(look, (size_t position, size_t max_entries),
        web_view_print(out, &module.web_view, position, max_entries))
 
-/* Lets the scenario's last command continue for `ticks` more ticks, and returns
- * the cluster's new state as JSON. That command must have the form `run TICKS
- * delay=DELAY`. */
+/* Runs the cluster for `ticks` more ticks, and returns its new state as JSON.
+ * The scenario must end with a command like `run 10 delay=2`, whose tick count
+ * is increased to match. */
 ANSWER(go_on, (size_t ticks, size_t max_entries),
        web_view_advance_and_print(out, &module.web_view, ticks, max_entries))
 
