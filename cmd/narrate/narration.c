@@ -93,8 +93,8 @@ const char *narration_text(struct arena *arena, const struct draft *draft)
             has_verb = true;
         } else {
             /* In a template such as "@ vote(s) for S1", only the word after '@'
-             * is a verb to inflect. Set has_verb after that word, so that any
-             * later "(s)" is printed unchanged. */
+             * is a verb to inflect. Set has_verb after that word, so that a
+             * later "(s)" in a user's key or value is printed unchanged. */
             has_verb = has_verb || (has_servers && *at == ' ' && at[-1] != '@');
             fputc(*at, out);
         }

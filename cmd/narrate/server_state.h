@@ -91,8 +91,9 @@ struct server_state {
      * snapshot. */
     raft_term last_term;
     /* How far the latest membership change has got on this server (section 6):
-     * "C_old", "C_old,new" or "C_new". It is "" if there has been no change, or
-     * if the server has no configuration. */
+     * "C_old", "C_old,new" or "C_new". It stays "C_new" after the change
+     * completes. It is "" if there has been no change, or if the server has no
+     * configuration. */
     const char *config;
     /* The voters in the server's configuration. During joint consensus, these
      * are the voters of C_old. */
@@ -130,8 +131,9 @@ struct server_state {
     uint32_t clock_percent;
 };
 
-/* Returns a summary of a log entry: just its term and kind. For an entry that
- * was compacted into a snapshot, pass NULL to get a placeholder with term 0. */
+/* Returns a summary of a log entry: just its term and kind, with `command` left
+ * NULL. For an entry that was compacted into a snapshot, pass NULL to get a
+ * placeholder with term 0. */
 struct server_state_entry
 server_state_entry_from(const struct raft_entry *entry);
 /* Copies the members of `config` into `entry`, as bit masks of voters and

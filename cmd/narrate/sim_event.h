@@ -56,7 +56,8 @@ struct sim_event {
     enum sim_delivery delivery;
 
     /* `rules` is an array of rule_count elements. It lists the Raft rules
-     * (raft/rules.h) that the server checked while handling an input. */
+     * (raft/rules.h) that the server checked while handling an input
+     * (SIM_STEPPED). */
     size_t rule_count;
     const struct raft_rule_event *rules;
     /* True if the server did not delete or replace any log entry in this

@@ -51,8 +51,8 @@ endif
 $(B)/libraftreplica.a: $(B)/public-replica.o $(B)/public-trial.o
 $(B)/libraftreplica-http.a: $(B)/public-http.o
 
-# These rules write the pkg-config files. The paths in them point into the source and
-# build directories. `make install` replaces those paths with the installed ones.
+# These rules write the pkg-config files. The first two lines of each file must hold the
+# source and build paths. `make install` replaces those lines with the installed paths.
 #
 # Both libraries contain the Raft server, and the HTTP code works only with its own
 # copy. "Requires" puts -lraftreplica last, so that the linker picks the HTTP library's

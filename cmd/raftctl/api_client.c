@@ -31,8 +31,8 @@ enum {
      * The wait is short, because raftctl can then try another server. */
     SHORT_PROBE_MS = 2000,
     /* How long a silent server gets to prove that it is alive, when we cannot
-     * switch to another server. For example, a membership change must not be
-     * sent twice. */
+     * switch to another server. That applies once part of the response has
+     * arrived, and to requests that must never be sent twice. */
     LONG_PROBE_MS = 20000
 };
 
@@ -250,8 +250,9 @@ static bool next_address(const char **list, char address[ADDRESS_BYTES])
     return bytes > 0;
 }
 
-/* Returns true if the request failed and there is still time to retry it. May
- * sleep briefly before returning. */
+/* Returns true if another attempt should be made. Attempts end when time runs
+ * out, when raftctl is interrupted, or when a complete response has a status
+ * below 500. May sleep briefly before returning. */
 static bool should_retry(const struct ctl *c, struct call *call)
 {
     if (call->reply.is_complete && call->reply.headers.status < 500) {

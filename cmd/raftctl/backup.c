@@ -54,9 +54,9 @@ static int create_locked(const char *temp_path)
     const int descriptor =
         open(temp_path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
 
-    /* Lock the file, so that other backups can tell that it is in use. If the
-     * file system does not support flock(), carry on: other backups then never
-     * remove the file. */
+    /* Lock the file, so that other backups do not remove it as abandoned. If
+     * the file system does not support flock(), carry on. That is safe, because
+     * a backup removes only files that it has locked. */
     if (descriptor < 0 ||
         ((flock(descriptor, LOCK_EX | LOCK_NB) == 0 || errno != EWOULDBLOCK) &&
          is_same_file(descriptor, temp_path))) {

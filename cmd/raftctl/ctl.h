@@ -201,9 +201,11 @@ int ctl_session_request(struct ctl *c, const char *action);
  * message and returns true. */
 bool ctl_report_if_no_leader(const struct ctl *c);
 
-/* Returns the width of a table column that can hold `index`. A cluster restored
- * from a backup starts its log indexes at the current time in microseconds,
- * which has 16 digits. */
+/* Returns the width of a table column that can hold `index`.
+ *
+ * A cluster restored from a backup has 16-digit log indexes. They start at the
+ * time of the restore in microseconds, to stay above the old cluster's
+ * indexes. */
 static inline int ctl_index_width(raft_index index)
 {
     return index > 9999999999 ? 16 : 10;

@@ -168,8 +168,9 @@ int ctl_session_request(struct ctl *c, const char *action)
 
 int ctl_prepare_to_write(struct ctl *c)
 {
-    /* Wait until there is a leader, by retrying a harmless read that only a
-     * leader can answer. */
+    /* Wait until there is a leader, by retrying a harmless read that needs one.
+     * Otherwise the code below could mistake an election for a refusal to
+     * create a session. */
     int status = send_with_retries(c, "GET /v1/session/info/" NIL_SESSION);
 
     if (status != CTL_OK && status != CTL_NOT_FOUND) {
@@ -183,9 +184,9 @@ int ctl_prepare_to_write(struct ctl *c)
         /* The request failed unexpectedly, so retry it on all servers. */
         return ctl_session_request(c, "create");
     }
-    /* If the status is CTL_NO_LEADER, go on without a session. A leader that
-     * refuses to create one, say for lack of disk space, gives that status
-     * too. */
+    /* If the status is CTL_NO_LEADER, go on without a session. A leader also
+     * gives that status when it refuses to create one. It may lack disk space,
+     * or a member's software may be too old. */
     return CTL_OK;
 }
 

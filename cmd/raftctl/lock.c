@@ -228,7 +228,7 @@ static void *run_renewer(void *context)
     while (ctl_keep_running && renewer->loss == NULL) {
         int status = lock_renew(lock);
 
-        /* Pass the lock's new expiry time to the main thread right away. The
+        /* Pass the command's new deadline to the main thread right away. The
          * read below may block for seconds. */
         renewer->lease_end_ns = lease_end_ns(lock);
         if (status == CTL_OK && lock->state != LOCK_NO_SESSION) {

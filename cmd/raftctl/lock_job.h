@@ -83,8 +83,9 @@ void job_extend(struct job *job, uint64_t deadline_ns);
  * until raftctl is continued. */
 enum job_state job_poll(struct job *job);
 
-/* Terminates the job's remaining processes, with SIGTERM and later SIGKILL.
- * Call this exactly once after job_start() has succeeded.
+/* Terminates the job's remaining processes, with SIGTERM and later SIGKILL, and
+ * waits for the watchdog to exit. Call this exactly once after job_start() has
+ * succeeded.
  *
  * Returns false if the job was already terminated because the lock was not
  * renewed in time. */

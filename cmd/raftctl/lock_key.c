@@ -235,7 +235,10 @@ int lock_release(struct lock *lock)
     int status = lock_read(lock);
 
     /* Unlock explicitly. Merely ending our session would also free the lock,
-     * but the next client would have to wait before taking it. */
+     * but the next client would have to wait before taking it.
+     *
+     * Unlocking erases the key's value, so skip it if another client has stored
+     * data there. */
     if (status == CTL_OK && lock->state == LOCK_OURS && lock->may_clear) {
         status = write_if_unchanged(lock, "unlock", "", 0);
     }

@@ -3,8 +3,10 @@
  * lock_key.h - the requests that implement `raftctl lock`.
  *
  * A lock is a key in the store, held by a client session. The key's value is
- * the holder's host name. Every write is a compare-and-swap, so that locking
- * never overwrites user data.
+ * the holder's host name.
+ *
+ * Locking must never overwrite user data. So the key is read before each write,
+ * and the write fails if the key has changed since that read.
  *
  * Only one thread at a time may use a lock. The functions print nothing. They
  * return an enum ctl_status, and leave any error message in lock->error. */

@@ -86,8 +86,8 @@ static int print_records(const struct ctl *c, const char *path,
                            "was torn by a crash, or is corrupt");
 }
 
-/* A replacement for open() that always opens the path in `self`. It lets the
- * server's log reader read a file that the user named. */
+/* A replacement for file_ops.open that always opens the path in `self`. It lets
+ * the server's log reader read a file that the user named. */
 static int open_user_path(void *self, int directory, const char *name,
                           int flags)
 {

@@ -66,8 +66,9 @@ bool ctl_use_token(size_t attempt)
     for (size_t i = 0; i < secrets.acl_count; i++) {
         const struct acl_entry *acl_entry = &secrets.acl[i];
 
-        /* Try only tokens with the same role and key prefix as the file's most
-         * privileged token. */
+        /* Try only tokens with the same role and key prefix as the default
+         * token. The default is the file's first token of the most privileged
+         * role. */
         if (acl_entry->role != secrets.authorization_role) {
             continue;
         }

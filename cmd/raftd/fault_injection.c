@@ -41,7 +41,8 @@ const struct file_ops *faults_file_ops(struct raftd *raftd)
     }
     (void)pthread_mutex_init(&injector->lab.lock, NULL);
     /* Use the normal file operations, but replace fsync with a version that the
-     * web UI can slow down. */
+     * web UI can slow down. Changing `self` is safe, because the normal
+     * operations ignore it. */
     injector->disk = file_ops_posix;
     injector->disk.self = &injector->lab;
     injector->disk.sync = sync_slowly;

@@ -3,10 +3,12 @@
  * join_client.h - asks an existing cluster, over HTTP, to add this server.
  *
  * A background thread, the "join thread", sends POST /raft/join once a second
- * until this server is a member.
+ * until this server is a member. Any member forwards the request to its leader,
+ * which then contacts this server on the Raft port.
  *
- * The thread also searches for "clones": other clusters that were restored from
- * the same backup as ours. net/replica/membership/clones.h explains why. */
+ * The thread also searches for "clones": other clusters that were recovered
+ * from the same data as ours, by --restore or --force-new-cluster. This server
+ * may have to join one of them (see net/replica/membership/clones.h). */
 #ifndef RAFTD_JOIN_CLIENT_H
 #define RAFTD_JOIN_CLIENT_H
 
@@ -40,17 +42,17 @@ struct join_client {
     uint32_t retry_ms;        /* the pause between requests */
     atomic_bool keep_running; /* cleared to stop the thread */
     /* To make the join thread search for other clusters restored from the same
-     * backup, set this to our cluster id. 0 turns the search off. */
+     * data, set this to our cluster id. 0 turns the search off. */
     _Atomic uint64_t probe_cluster_id;
     /* True if this server should leave its cluster and join another one that
-     * was restored from the same backup (see clones.h). */
+     * was restored from the same data (see clones.h). */
     atomic_bool joins_clone;
     /* True from pthread_create() of the join thread until pthread_join(). */
     bool started;
     /* True once this process will send no further join requests. */
     bool done;
     /* The time since which this server has had no leader, or 0 before the first
-     * check. */
+     * check. Each check that finds a leader resets it to the current time. */
     uint64_t leaderless_since_ns;
     pthread_t thread;
     /* Only the join thread uses the remaining fields. */
@@ -109,7 +111,7 @@ void join_client_set_auth_header(const char *line);
 void join_client_last_error(char reason[JOIN_CLIENT_REASON_BYTES]);
 
 /* Asks every known server once whether it belongs to another cluster restored
- * from the same backup as ours (see clones.h). clone_probe_result() returns the
+ * from the same data as ours (see clones.h). clone_probe_result() returns the
  * outcome.
  *
  * Only the background thread that sends join requests may call this. */
@@ -124,8 +126,9 @@ unsigned clone_probe_result(struct cluster_clone *first);
 
 struct raftd;
 
-/* Starts or stops the background thread that sends join requests, as needed.
- * Call this in every iteration of the event loop. */
+/* Starts or stops the background thread, as needed. That thread sends join
+ * requests, and searches for duplicates of our cluster (clones.h). Call this in
+ * every iteration of the event loop. */
 void join_client_poll(struct raftd *raftd);
 
 #endif

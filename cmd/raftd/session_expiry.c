@@ -231,8 +231,9 @@ void sessions_poll(void *context, uint64_t now_ns)
         (void)remove_deadline(s, expired.pairs[i]->bytes,
                               expired.pairs[i]->key_bytes);
     }
-    /* The removed timers are still safe to read. Their memory is not freed
-     * until kv_tree_release() below. */
+    /* The removed timers are still safe to read. The tree of timers is
+     * copy-on-write, and `deadlines` keeps the old version alive until it is
+     * released below. */
     for (size_t i = 0; i < expired.count; i++) {
         if (leads && expired.pairs[i]->bytes[0] == 0) {
             end_session(raftd, get_u64(expired.pairs[i]->bytes + 2), now_ns);

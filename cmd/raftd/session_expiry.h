@@ -31,7 +31,8 @@ struct sessions {
     /* All running timers. A session's timer says when the session expires. A
      * key's timer says when the key may be locked again.
      *
-     * Each tree entry is one timer. Its `flags` field holds the deadline, as a
+     * Each tree entry is one timer, named by the store's key for the session or
+     * by the blocked key. Its `flags` field holds the deadline, as a
      * net_clock_ns() time. */
     struct kv_item *deadlines;
     /* The earliest time at which to look again for timers that have run out. */
@@ -58,13 +59,14 @@ struct sessions {
 /* Returns true if this server is the leader. Call this before each batch of
  * writes, because it also resets the per-batch state.
  *
- * On a newly elected leader, restarts the expiry timer of every client
- * session. */
+ * A newly elected leader does not know when clients last renewed their
+ * sessions. On such a leader, this function restarts every session's expiry
+ * timer. */
 bool sessions_check_leadership(struct raftd *raftd, uint64_t now_ns);
 
 /* Returns true if the leader may propose the write now. If not, this function
  * either rejects the write or queues it in server.deferred for another try.
- * `context` is the struct raftd. */
+ * admission.c lists the checks. `context` is the struct raftd. */
 bool sessions_admit_write(void *context, struct request *write_request,
                           uint64_t now_ns);
 

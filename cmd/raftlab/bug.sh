@@ -32,8 +32,8 @@ sections_of() { # mutant...
 # Prints the number of the first bug that the student has not fixed yet, in the order of
 # the paper. Each bug's file in tests/mutants/ names its section in a "place:" line.
 #
-# Bugs that cite only "Figure 2" are sorted with section 5.5 (crashes), because they are
-# all in storage or restart code.
+# Bugs whose place starts with "Figure 2" are sorted with section 5.5 (crashes), because
+# they are all in storage or restart code.
 next_in() { # section (empty for any section)
     mkdir -p "$B"
     touch "$fixed"

@@ -54,7 +54,7 @@ for file in "$@"; do
             complain "$file defines $name, which is also a library function: rename yours"
     done
     # Reject headers from outside the lab's folder, and any inline assembly. The
-    # compiler's .d file lists the source file and its headers.
+    # compiler's .d file lists the source file and its headers, except system headers.
     #
     # shellcheck disable=SC2013 # the list is read word by word
     for other in $(sed 's/^.*://; s/\\$//' "${object%.o}.d"); do

@@ -53,7 +53,7 @@ files_named() { # raft/election.c
 
 # Copies a student's source file from $1 to $2, and makes it compile on this machine:
 # - Converts UTF-16 to UTF-8, and removes a byte order mark and carriage returns.
-# - Converts #include paths to lowercase, and their backslashes to slashes.
+# - Converts quoted #include paths to lowercase, and their backslashes to slashes.
 # - Removes `static` from the functions listed in $3, because other files call them.
 copy_text() { # from to functions
     case $(od -An -N 2 -tx1 "$1" | tr -d ' ') in

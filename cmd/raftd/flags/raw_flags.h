@@ -57,8 +57,9 @@ struct raw_flags {
     bool variable_bootstrap;
     enum option_source variable_bootstrap_source;
 
-    /* For error messages: the flag or environment variable that turned on
-     * joining or bootstrapping, such as "-join". NULL if there is none. */
+    /* The flag or environment variable that asked to join or bootstrap, such as
+     * "-join", or NULL if there is none. It is used to detect and report
+     * conflicting options. */
     const char *start_mode_flag;
     char haddr_text[2 * ADDRESS_BYTES];
     char raddr_text[2 * ADDRESS_BYTES];
