@@ -249,7 +249,7 @@ void checker_step(struct checker *checker, size_t server_index,
     }
     /* Record a new configuration only after checking the commits above. A
      * leader can commit entries and then switch configuration in one step.
-     * Those entries needed a majority of the old members. */
+     * Those entries needed a quorum of the previous configuration. */
     if (out->config_changed) {
         server->config = *raft_config_of(core);
     }

@@ -6,8 +6,8 @@
  * history. It examines only what a step changed, so long logs do not slow it
  * down. A checker is not thread-safe.
  *
- * Each property has a short tag, shown here in parentheses. Error messages
- * begin with the tag.
+ * An error message begins with a short tag for the violated property. The main
+ * tags are shown here in parentheses.
  *
  * The five properties of Figure 3:
  * - Election Safety (Fig3:ES).
@@ -45,11 +45,12 @@ struct checker *checker_create(void);
 /* Frees the checker. Does nothing if `checker` is NULL. */
 void checker_destroy(struct checker *checker);
 
-/* Reports only the safety properties whose names start with the string
- * `properties`. For example, "Fig3:" selects those of Figure 3. The default,
- * "", selects all. The string must outlive the checker.
+/* Limits the violations that the checker reports. A property is reported only
+ * if its name starts with `properties`, such as "Fig3:". The default, "",
+ * selects all. The string must outlive the checker.
  *
- * If `allow_votes` is true, voting twice in one term is not reported. */
+ * Independently, `allow_votes` turns off the check that a server votes at most
+ * once per term. */
 void checker_select_properties(struct checker *checker, const char *properties,
                                bool allow_votes);
 
@@ -81,9 +82,9 @@ void checker_core_aborted(struct checker *checker, size_t server_index,
 void checker_send(struct checker *checker, size_t server_index,
                   const struct raft_message *message);
 
-/* Checks that the sender of `m` has saved its term, vote and log, as Figure 2
- * requires (rule Fig2:PS.1). Returns NULL if so. Otherwise returns a static
- * clause that says what the sender has not saved.
+/* Checks that the term, vote or entries that message `m` depends on are on its
+ * sender's disk (Fig2:PS.1). Returns NULL if so. Otherwise returns an error
+ * message, which the caller must not free.
  *
  * `core` is the sender's Raft state, or NULL if unavailable. */
 const char *checker_missing_on_disk(const struct sim_disk *disk,

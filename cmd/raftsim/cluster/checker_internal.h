@@ -66,9 +66,8 @@ struct checked_server {
      * NULL until the restarted server handles its first input. */
     const struct raft *core;
     enum raft_role role;
-    /* True if the server is leader, or has only just stepped down. A leader can
-     * commit an entry and step down while handling a single input, and that
-     * commit is legal. */
+    /* True if the server was leader just before or just after its latest input.
+     * One input can make a leader commit an entry and then step down. */
     bool was_leader;
     raft_term current_term;
     raft_server_id voted_for;
@@ -76,8 +75,9 @@ struct checked_server {
     raft_index last_applied; /* last entry that the state machine applied */
     raft_index last_index;
     raft_index snapshot_index;
-    /* The server's cluster configuration. When this server commits an entry,
-     * the entry must be on a majority of these members. */
+    /* The server's cluster configuration. When this server is the first to
+     * commit an entry, the entry must be on a quorum of this configuration's
+     * voters. */
     struct raft_config config;
     /* If this server is a leader, its matchIndex for each server id. Otherwise
      * all 0. */

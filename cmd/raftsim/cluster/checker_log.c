@@ -114,8 +114,8 @@ static void check_completeness(struct checker *checker,
     }
 }
 
-/* Checks that every leader of a later term has the newly committed entry at
- * `index` (Leader Completeness).
+/* Checks that every current leader of a later term has the newly committed
+ * entry at `index` (Leader Completeness).
  *
  * Checking each leader at its election is not enough. Suppose that S2 is
  * elected in term 3. Delayed replies can still let S1, the leader of term 2,
@@ -176,9 +176,9 @@ raft_index checker_lost_index(const struct checker *checker)
     for (raft_index index = 1;
          config->member_count > 0 && index <= checker->acknowledged_index;
          index++) {
-        /* The entry must still be on a majority of disks. Once C_old,new is
-         * committed, a majority of C_new is enough, because the leader may
-         * already be committing entries under C_new alone. */
+        /* Require a majority of the latest committed configuration. If that is
+         * C_old,new, count only C_new. The leader may already have switched to
+         * C_new, and then commits entries without C_old. */
         if (index > checker->committed_count ||
             !on_majority(checker, config, config->is_joint, index,
                          checker->committed[index - 1].term)) {

@@ -92,9 +92,10 @@ const char *checker_missing_on_disk(const struct sim_disk *disk,
                "changes to disk";
     }
     if (disk->current_term > m->term) {
-        /* The sender has saved a newer term since it created this message. That
-         * may have overwritten the vote or entries that the message reports, so
-         * skip the remaining checks. */
+        /* The sender has moved to a newer term since it created this message.
+         * In that term, it may have voted again, or a new leader may have
+         * replaced its entries. So its disk can no longer be compared with the
+         * message. */
         return NULL;
     }
     if ((is_reply(m) || vote != RAFT_NO_SERVER) &&

@@ -17,12 +17,13 @@ void cluster_notify(const struct cluster_server *server,
  * server's Raft code to the simulation. */
 struct raft_node_parts cluster_node_parts(struct cluster_server *server);
 
-/* Lets the server apply committed entries and complete disk writes. Any work
- * that the simulation is deliberately delaying stays pending.
+/* Lets the server apply committed entries, complete disk writes and make
+ * snapshots durable. Any work that the simulation is deliberately delaying
+ * stays pending.
  *
- * Call this after each raft_node_*() call, and pass that call's result as
- * `error`. Normally returns `error`. If the disk fails, stops the server and
- * returns RAFT_EDISK. */
+ * Call this after giving the server an input through a raft_node_*() function,
+ * and pass that function's result as `error`. Normally returns `error`. If the
+ * disk fails, stops the server and returns RAFT_EDISK. */
 enum raft_error cluster_finish_call(struct cluster_server *server,
                                     enum raft_error error);
 
@@ -33,14 +34,14 @@ void cluster_restore(struct cluster_server *server);
  * received from the leader. `self` is the struct cluster_server. */
 void cluster_on_install(void *self, const struct raft_snapshot *snapshot);
 
-/* Makes one pending snapshot durable, and tells the Raft code. If both the
- * server's own snapshot and one from the leader are pending, this call handles
- * only the server's own. */
+/* Makes one snapshot durable, and tells the Raft code. Two snapshots can be
+ * waiting: one that the server took, and one received from the leader. The
+ * server's own goes first, and the other waits for the next call. */
 enum raft_error cluster_publish_one(struct cluster_server *server);
 
-/* Stops a running server as in a crash. `torn` selects the pending writes that
- * still reach the disk; with NULL, all are lost. If `disk_failed` is true, a
- * disk failure is reported as the cause. */
+/* Stops a running server as in a crash. `torn` says how many unfinished disk
+ * writes survive; NULL means none. If `disk_failed` is true, a disk failure is
+ * reported as the cause. */
 void cluster_stop(struct cluster_server *server,
                   const struct sim_torn_write *torn, bool disk_failed);
 

@@ -38,9 +38,9 @@ struct machine_plugin {
     /* The message to print if randomized testing finds no failure. */
     const char *verdict;
     const char *program; /* the program's name, from argv[0] */
-    /* The file in which a failed test is being saved, or NULL. Notes that show
-     * each client write's data are added to the file, to help the user
-     * debug. */
+    /* The scenario file in which a failed run is being saved, or NULL. While
+     * this is set, the plugin prints each client write that it generates to the
+     * file. */
     FILE *scenario_out;
 };
 

@@ -407,9 +407,11 @@ const struct raft_entry *sim_disk_entry(const struct sim_disk *disk,
                : NULL;
 }
 
-/* Returns true if the disk holds the entry with this index and term. Any index
- * that the snapshot covers counts as held, because snapshots do not record each
- * entry's term. */
+/* Returns true if the disk holds the entry with this index and term.
+ *
+ * Any index that the snapshot covers counts as held, whatever `term` is. The
+ * snapshot does not record each entry's term, and the log may still hold a
+ * stale entry at that index. */
 bool sim_disk_has(const struct sim_disk *disk, raft_index index, raft_term term)
 {
     const struct raft_entry *entry = sim_disk_entry(disk, index);

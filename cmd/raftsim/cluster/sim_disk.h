@@ -99,9 +99,11 @@ struct sim_torn_write {
     /* A crash can interrupt an append midway. This many entries of the
      * interrupted append survive. */
     size_t entries;
-    /* How many pending updates of currentTerm and votedFor survive (oldest
-     * first), besides any that the `writes` field covers. Real servers save
-     * these in a separate file, so they can overtake log writes. */
+    /* How many more updates of currentTerm and votedFor survive the crash,
+     * oldest first, even if log writes queued before them are lost.
+     *
+     * This is harsher than the real server's storage, which fsyncs earlier log
+     * writes before it saves a term or vote (raft/storage/wal_batch.c). */
     size_t hard_states;
     /* How many durable entries vanish from the end of the log when the server
      * crashes. This simulates a faulty disk. */

@@ -153,9 +153,8 @@ static void put_log_delta(struct json *json, const struct server_state *before,
     }
     size_t end = compacted;
 
-    /* Find the first entry at which the old and new logs differ. If they share
-     * one array, skip the comparison, because shared entries are never
-     * modified. */
+    /* Find the first entry at which the old and new logs differ. A log that has
+     * only grown keeps its array, so its old entries need no comparison. */
     if (end < shared && before->entries == now->entries) {
         end = shared;
     }

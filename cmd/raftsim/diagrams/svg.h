@@ -79,8 +79,8 @@ struct svg_strip {
     int prefix_columns;
     /* The y coordinate of the top of this row, where section headings go. */
     int top;
-    /* The y coordinate of the text that names each scenario event in this
-     * row. */
+    /* The y coordinate of the event labels, such as "crash S1", which stand
+     * side by side above the servers. */
     int labels;
     /* Each server is drawn as a horizontal bar. This is the y coordinate of the
      * middle of the topmost bar. */
@@ -110,7 +110,7 @@ struct svg {
 };
 
 /* Fills in svg->events, svg->steps and svg->arrows, and gives each element a
- * column on the time axis. A cause always lies to the left of its effects. Two
+ * column on the time axis. An effect never lies to the left of its cause. Two
  * actions in one column need not be simultaneous. */
 void svg_assign_columns(struct svg *svg);
 /* Returns a server's last change of state before position `column` on the

@@ -10,9 +10,9 @@ struct plan {
     struct svg_event *event;
     /* The position (column) of each server's latest action on the time axis. */
     int last[CLUSTER_MAX_SERVERS];
-    /* For each server, true while it is still handling one input, such as a
-     * message. The diagram draws everything that the server does meanwhile in
-     * one column. */
+    /* For each server, true if its next action belongs in the same column as
+     * its previous one. For example, a reply is drawn in the column where the
+     * request arrived. */
     bool open[CLUSTER_MAX_SERVERS];
     size_t *arrow_of; /* maps a message number to an index in svg->arrows */
     const struct server_state *state[CLUSTER_MAX_SERVERS];
@@ -30,9 +30,9 @@ static int max_of(int a, int b)
 
 /* ---- Server actions ------------------------------------------------------ */
 
-/* Returns the diagram column for the input that a server is handling, such as a
- * timeout. Time runs from left to right, so each new input moves the server on
- * to its next column. */
+/* Returns the position on the time axis at which to draw a server's current
+ * action. Each new input, such as a timeout, moves that server one column to
+ * the right. Its reactions to the input stay in that column. */
 static int column_of(struct plan *plan, size_t server_index)
 {
     if (!plan->open[server_index]) {

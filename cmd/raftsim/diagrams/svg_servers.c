@@ -44,8 +44,8 @@ static const char *dark_colour(raft_term term)
 /* ---- Logs ---------------------------------------------------------------- */
 
 /* A log is drawn as a row of boxes, with the name of the cluster configuration
- * underneath. Its width is that of the boxes or of the name, whichever is
- * greater. */
+ * underneath. The picture must be wide enough for both the boxes and the
+ * name. */
 int svg_log_columns(const struct server_state *state, bool with_role)
 {
     const size_t count =
@@ -115,8 +115,8 @@ struct segment {
     /* The width in pixels that is available for a label such as "leader, term
      * 2". The label must not run into a log that is drawn to its right. */
     int label_width;
-    /* True if this part of the server's bar continues from the previous row of
-     * the diagram. */
+    /* True if this segment began in an earlier row, and the diagram has wrapped
+     * since. */
     bool is_continuation;
 };
 
@@ -183,9 +183,9 @@ static void draw_bar(const struct svg *svg, const struct segment *segment)
 
 /* ---- Drawing one server in one row of the diagram ------------------------ */
 
-/* Each row of the diagram begins with a picture of the server's log. Returns
- * the picture's starting position on the time axis, chosen so that it ends
- * where the row's events begin. */
+/* Each row of the diagram shows the servers' logs in its left margin. Returns
+ * the column at which to start drawing one log, so that it ends at the margin's
+ * right edge. */
 static int prefix_log_column(const struct svg_strip *strip,
                              const struct server_state *state)
 {

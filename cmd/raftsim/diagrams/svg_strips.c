@@ -22,19 +22,20 @@ enum {
     /* The penalty for starting a new row of the diagram anywhere but at a
      * section heading. */
     NO_MARK = 14 * 14,
-    /* A long diagram wraps like text. This penalty discourages wrapping in the
-     * middle of a scenario event. */
+    /* The extra penalty for starting a new row in the middle of a scenario
+     * event. It equals the penalty for leaving 12 columns empty. */
     IN_EVENT = 12 * 12,
     /* The penalty for each message arrow that a row break cuts in two. */
     ARROW = 5 * 5,
     /* Wrapping the diagram can split a message's arrow between two rows. For a
      * heartbeat that hardly matters, so the penalty is small. */
     HEARTBEAT_ARROW = 2 * 2,
-    /* A penalty so large that the diagram never wraps in the middle of a
-     * heading, a label or a picture of the logs. */
+    /* The penalty for wrapping in the middle of a heading or a picture of the
+     * logs. It is so large that the diagram wraps there only as a last
+     * resort. */
     NEVER = 1000 * 1000,
-    /* The width reserved for an event's text label, in columns of the time
-     * axis. A label is never split across two rows of the diagram. */
+    /* Wrapping within this many columns of an event's start also costs NEVER,
+     * because the event's label begins there. */
     LABEL_COLUMNS = 10
 };
 
@@ -81,9 +82,9 @@ static long *find_costs(const struct svg *svg, int count)
     return costs;
 }
 
-/* Chooses where to wrap a diagram of `count` columns into rows. Read the
- * returned array backward: the last row starts at column breaks[count], the row
- * before it at breaks[breaks[count]], and so on. */
+/* Chooses where to wrap a diagram of `count` columns into rows. Returns an
+ * array: if a row ends at column n, element n is the best column for that row
+ * to start. */
 static int *find_breaks(const struct svg *svg, int count)
 {
     const int servers = (int)svg->server_count;
@@ -117,9 +118,9 @@ static int *find_breaks(const struct svg *svg, int count)
 
 enum { TOP = 48, MARKS = 22, BELOW_LABELS = 32, BELOW_BARS = 30, GAP = 22 };
 
-/* Returns the width, in columns, of the left margin for the diagram row that
- * starts at `column`. The margin shows each server's role and log at that
- * moment, so it must fit the longest log. */
+/* Each row of the diagram has a left margin that shows the servers' roles and
+ * logs. Returns the margin's width, in units of SVG_COLUMN pixels. `column` is
+ * the point in time at which the row begins. */
 static int prefix_columns_at(const struct svg *svg, int column)
 {
     int widest = 0;
@@ -191,9 +192,8 @@ const struct svg_strip *svg_strip_of(const struct svg *svg, int column)
     const struct svg_strip *strip = svg->strips;
     const struct svg_strip *const last = strip + svg->strip_count - 1;
 
-    /* Find the diagram row that contains `column`. Stop at the last row,
-     * because an undelivered message's arrow can point past the diagram's
-     * end. */
+    /* Never advance past the last row. `column` can lie beyond the end of the
+     * diagram, if it is the tip of an undelivered message's arrow. */
     while (strip < last && strip->end <= column) {
         strip++;
     }

@@ -99,8 +99,8 @@ static bool put_lines(const struct svg *svg, struct lines *lines,
 enum {
     /* A label shows at most this many client results. */
     MAX_RESULTS = 3,
-    /* A reply to a client is kept on one line if it has at most this many
-     * bytes, even if that makes the diagram wider. Longer replies may wrap. */
+    /* A client result of at most this many bytes is never wrapped. The event is
+     * drawn wider instead, until its label fits. */
     SHORT_RESULT = 32,
     /* The diagram shows at most this many bytes of a scenario command, or of a
      * reply to a client. */

@@ -124,9 +124,9 @@ static void print_timeout(const struct trace *trace,
     if (event->sent_count > 0 || to->role != RAFT_FOLLOWER) {
         fprintf(trace->out, "timeout  S%zu", event->server_index + 1);
     } else {
-        /* The server's election timer expired without starting an election, as
-         * happens on a non-voter. A scenario's `timeout` command fails in that
-         * case, so reproduce the expiry with `tick` instead. */
+        /* This server starts no election when its timer expires, for example
+         * because it is a non-voter. The `timeout` command insists on an
+         * election, so print a `tick` command instead. */
         fprintf(trace->out, "tick     S%zu %u at-once", event->server_index + 1,
                 explore_settings(trace->search->model, 1).election_ticks_max);
     }

@@ -113,9 +113,9 @@ static void on_read_answered(void *self, const struct raft_read_answer *answer)
 {
     struct executor *executor = self;
 
-    /* When a read begins, the model checker sets its read_id to the log index
-     * of the last committed write. The read is stale if the server has not
-     * applied that entry. */
+    /* The model checker uses read_id to carry a log index: that of the last
+     * write committed before the read began. The server must have applied that
+     * entry. */
     if (answer->confirmed && executor->machine.count < answer->read_id) {
         executor_fail(executor,
                       "Sec8: linearizability (section 8 of the Raft paper) is "
@@ -234,9 +234,10 @@ static void finish_pending_work(struct executor *executor)
     const struct decoded_server *server = &executor->server;
     const bool at_once = !executor->model->disk_events;
 
-    /* Keep these steps in the same order as in cluster_finish_call(), which
-     * replays the bugs that the model checker finds. Otherwise a replay might
-     * not reproduce its bug. */
+    /* Keep this order: apply entries, make a snapshot durable, complete disk
+     * writes. Counterexamples are replayed in the simulator, whose
+     * cluster_finish_call() uses the same order. A different order might not
+     * reproduce the violation. */
     while (server->node != NULL && executor->violation[0] == '\0') {
         if (raft_node_has_more(server->node)) {
             (void)raft_node_apply_more(server->node);
@@ -396,9 +397,9 @@ bool executor_step(struct executor *executor,
     return true;
 }
 
-/* Writes the initial configuration to an initial member's disk, as log entry 1
- * with term 1. Models with fixed membership skip this, because their servers
- * are given the configuration at every start. */
+/* If the server is one of the cluster's first members, writes the initial
+ * configuration to its disk, as log entry 1 with term 1. Does nothing if the
+ * membership never changes, because start() then supplies the configuration. */
 static void bootstrap(struct executor *executor)
 {
     const struct raft_config config = explore_initial_config(executor->model);

@@ -47,8 +47,9 @@ struct executor {
     /* The server's role after the last input that it processed. */
     enum raft_role role;
     struct explore_log machine; /* the state machine: all applied entries */
-    /* A snapshot received from the leader, decoded into the list of entries
-     * that it covers. It replaces `machine` when the snapshot is installed. */
+    /* The state machine decoded from the leader's snapshot. Like `machine`, it
+     * is a list of applied entries. It replaces `machine` when the snapshot is
+     * installed. */
     struct explore_log restored;
     size_t sent_count;
     /* The messages sent during the event, in sending order. */

@@ -77,9 +77,9 @@ static bool is_latest(const struct executor *executor,
     if (at > 0) {
         code = log->payloads[at - 1];
     } else if (explore_changes_members(executor->model)) {
-        /* In tests with membership changes, a server knows no members until its
-         * log has a configuration entry. So expect the empty configuration,
-         * whose one-byte encoding is this constant. */
+        /* The log has no configuration entry yet, so `config` must have no
+         * members. The empty configuration has the lowest of all configuration
+         * codes. */
         code = STATE_CODEC_FIRST_CONFIG;
     }
     return config->index == at &&

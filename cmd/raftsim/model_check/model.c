@@ -3,8 +3,9 @@
  * model.c - the list of models that the model checker searches. A model is a
  * small cluster with a limit on the number of events of each kind.
  *
- * When editing the list, keep some models with two or more log entries. Certain
- * bugs, such as those in log truncation, need more than one entry. */
+ * Keep some models that allow at least two log entries. Smaller models miss
+ * bugs in half-written appends, in log truncation on disk, and in the size
+ * limit of AppendEntries. */
 #include "cmd/raftsim/model_check/model.h"
 
 #include <string.h>

@@ -41,7 +41,8 @@ struct explore_model {
      * complete immediately. */
     bool disk_events;
     uint8_t servers; /* number of servers, 2 or 3; 0 means 3 */
-    /* The initial members as a mask, such as S1 | S2; 0 means all servers. */
+    /* The initial members, as an OR of the bit constants S1, S2 and S3. 0 means
+     * all servers. */
     uint8_t members;
     /* The membership changes to make, in order. Each element is the new set of
      * members, as a bit mask such as S1 | S2. Unused elements are 0. */

@@ -56,9 +56,9 @@ void explore_print_bounds(const struct explore_model *model, FILE *out)
     fields_print_options(out, &others, ",");
 }
 
-/* When the model checker finds a bug with two-chunk snapshots, the simulator's
- * replay must also send two chunks. This chunk size ensures that, because the
- * replay's snapshots are 61 to 120 bytes long. */
+/* The snapshot chunk size for replaying a counterexample in the simulator. It
+ * is used if the model sends each snapshot in two chunks. The simulator's
+ * snapshots are 61 to 120 bytes long, so they then take two chunks as well. */
 enum { PLAYER_CHUNK_BYTES = 60 };
 
 void explore_print_options(const struct explore_model *model, FILE *out)

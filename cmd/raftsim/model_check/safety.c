@@ -143,13 +143,13 @@ bool safety_is_on_quorum(const struct state_tables *tables,
     const struct raft_config before = in_force(tables, &was_log);
     const struct raft_config now = in_force(tables, &is_log);
 
-    /* A leader can commit entries and change its configuration in a single
-     * step. So check whether the entry is on a quorum under the configuration
-     * either before or after that step. */
+    /* One event can make a leader both commit entries and switch configuration,
+     * in either order. So accept a quorum of its configuration `before` the
+     * event, or of the one that it has `now`. */
     return agree(tables, change->servers, &before, log, i) ||
-           /* A leader must commit one configuration entry before it adopts the
-            * next configuration (section 6). So the newer configuration can
-            * commit only entries that follow the older one in the log. */
+           /* A leader switches configuration only after committing its previous
+            * configuration entry. So that entry, and all earlier ones, need a
+            * quorum of `before`. */
            (i >= latest(&was_log) &&
             agree(tables, change->servers, &now, log, i));
 }

@@ -26,8 +26,8 @@ void safety_check_commit(const struct state_tables *tables,
                          char violation[EXPLORE_VIOLATION_BYTES]);
 
 /* Checks that a server's log has at most one uncommitted membership change
- * (section 6). `committed` selects one whole log from the table tables->logs:
- * the log of all entries committed so far. */
+ * (section 6). `committed` is an index into the table tables->logs. The log
+ * stored there holds all committed entries. */
 void safety_check_membership_change(const struct state_tables *tables,
                                     const struct explore_server_change *change,
                                     uint16_t committed,

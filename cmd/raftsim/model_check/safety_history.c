@@ -13,7 +13,7 @@
 
 enum { SEED_HISTORY = 3, TERM_COUNT = EXPLORE_MAX_TERMS + 2 };
 
-/* ---- Functions that store and look up safety_history records ------------- */
+/* ---- Past leaders and commits -------------------------------------------- */
 
 static void note_hashes(struct safety_histories *histories, uint32_t number,
                         const struct safety_history *history)
@@ -118,44 +118,47 @@ static uint32_t clear(struct safety_histories *histories, uint32_t number,
     read_history(histories, number, &history);
     for (size_t term = 0; term <= EXPLORE_MAX_TERMS; term++) {
         if (term < lowest) {
-            /* Forget who led this term. Every server has moved past the term,
-             * so no second leader can be elected in it. */
+            /* The Election Safety check needs a term's leader only to detect a
+             * second one. Every server has left this term, so no second leader
+             * can be elected in it. */
             history.leaders[term] = 0;
         }
         if (term <= lowest) {
-            /* A leader's log is saved only to check Leader Completeness when an
-             * older leader commits an entry late. No server remains in a term
-             * before `term`, so forget this log. */
+            /* Suppose that `term` is 3. Delayed replies could let the leader of
+             * term 2 commit an entry after term 3's election. We saved the log
+             * of term 3's leader to check that it had that entry. Once all
+             * servers have reached term 3, no such commit can happen. */
             history.leader_logs[term] = 0;
         }
     }
     for (size_t i = 0; i < EXPLORE_MAX_LOG; i++) {
         if (history.commit_terms[i] < lowest) {
-            /* Every future leader must have this entry, because all servers are
-             * past the term in which it was committed. The exact term no longer
-             * matters, so forget it. */
+            /* Only leaders of terms after an entry's commit term must have the
+             * entry. All servers are now in such terms, so every future leader
+             * must have it. A commit term of 0 says the same. */
             history.commit_terms[i] = 0;
         }
     }
     return number_of(histories, &history);
 }
 
-/* Takes the history with id `number`, and erases the details of the terms that
- * every server has left (those below `lowest`). Returns the resulting history's
- * id. Results are cached, because this runs after every event. */
+/* Takes the history with id `number`, and erases the details that no check
+ * needs once every server has reached term `lowest`. Returns the resulting
+ * history's id. Results are cached, because this runs after every event. */
 static uint32_t cleared(struct safety_histories *histories, uint32_t number,
                         uint8_t lowest)
 {
     const size_t cache_index = number * (size_t)TERM_COUNT + lowest;
 
     raft_assert(lowest < TERM_COUNT);
-    /* The cache stores each history id plus 1, so 0 means "not computed". */
+    /* The cache holds the result of clear() plus 1, so that 0 can mean "not
+     * computed yet". */
     if (histories->cleared[cache_index] == 0) {
         const uint32_t after = clear(histories, number, lowest);
 
-        /* Do not merge this assignment with the call above. That call may
-         * reallocate histories->cleared, and C may evaluate the left side
-         * first. */
+        /* Keep the temporary variable `after`. clear() may reallocate the
+         * cache, and in `cache[i] = clear()`, C may compute the address of
+         * cache[i] first. */
         histories->cleared[cache_index] = after + 1;
     }
     return histories->cleared[cache_index] - 1;

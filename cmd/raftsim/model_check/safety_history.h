@@ -19,15 +19,14 @@ struct safety_history {
      * leader. */
     uint8_t leaders[EXPLORE_MAX_TERMS + 1];
     /* For each committed entry, the term in which it was committed. Leaders of
-     * later terms must have the entry. The term is reset to 0 once all servers
-     * have moved past it. */
+     * later terms must have the entry. Once all servers are in later terms,
+     * that means every future leader, so the term is reset to 0. */
     uint8_t commit_terms[EXPLORE_MAX_LOG];
-    /* The log that each term's leader had when elected, or 0 if no log is
-     * saved. Whole logs are kept in the table state_tables.logs, and this is
-     * the table index plus 1. */
+    /* For each term, 1 + an index into the table state_tables.logs, or 0 for
+     * none. The table holds the log that the term's leader had when elected. */
     uint16_t leader_logs[EXPLORE_MAX_TERMS + 1];
-    /* The log of all entries committed so far. Whole logs are kept in the table
-     * state_tables.logs, and this is an index into that table. */
+    /* An index into the table state_tables.logs. The log stored there holds all
+     * entries committed so far. */
     uint16_t committed;
 };
 
@@ -37,8 +36,9 @@ struct safety_histories {
     struct intern bytes;
     uint64_t (*hashes)[EXPLORE_PERMUTATIONS];
     size_t hash_capacity;
-    /* A cache that speeds up erasing old terms from a history. Only cleared()
-     * in safety_history.c reads it; see there for the layout. */
+    /* After every event, the model checker forgets the leaders and commit terms
+     * that no safety check needs any more. This array caches the results; see
+     * cleared() in safety_history.c. */
     uint32_t *cleared;
     size_t cleared_capacity;
 };
@@ -56,9 +56,9 @@ struct explore_server_change {
     uint32_t was;
 };
 
-/* Adds the history that model checking starts from to the table `histories`,
- * and returns its index there. It has no elections or commits, unless a test
- * supplies `initial_history`. */
+/* Stores the record of past elections and commits that the search starts with,
+ * and returns its id in `histories`. The record is empty if `initial_history`
+ * is NULL. Its log of committed entries always starts empty. */
 uint32_t safety_history_initial(struct safety_histories *histories,
                                 struct state_tables *tables,
                                 const struct safety_history *initial_history);
@@ -72,8 +72,8 @@ size_t safety_history_memory(const struct safety_histories *histories);
 /* Checks the safety properties after one server has changed state, and
  * describes any failure in `violation`.
  *
- * The table `histories` holds the earlier elections and commits at index
- * `number`. Returns the index of a history that also includes this change. */
+ * The checks need a record of earlier elections and commits. `number` is that
+ * record's id in `histories`. Returns the id of the updated record. */
 uint32_t safety_history_after(struct safety_histories *histories,
                               struct state_tables *tables, uint32_t number,
                               const struct explore_server_change *change,

@@ -69,9 +69,9 @@ static uint64_t key_of(const struct explore_search *search,
              (uint64_t)state->snapshots << 48));
     uint64_t key = 0;
 
-    /* Hash the state under every renaming of the servers, and add up the
-     * results. Two states that differ only in server ids produce the same
-     * hashes in a different order, so their sums are equal. */
+    /* Hash the state under each renaming of the servers, and add up the
+     * results. Two states that differ only in server ids then get equal sums.
+     * Keeping only the smallest hash would cause more collisions. */
     for (size_t i = 0; i < renamings; i++) {
         key += explore_mix(used + renamed_key(search, state, i));
     }

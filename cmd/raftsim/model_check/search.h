@@ -48,13 +48,13 @@ enum explore_event_type {
 struct explore_event {
     enum explore_event_type type;
     size_t server_index; /* for EXPLORE_AT_SERVER: the server that acts */
-    /* If the top bit is clear, the event delivers, drops or duplicates the
-     * message state_tables.messages[event]. Events without a message, such as
-     * timeouts, are encoded by EXPLORE_EVENT(), which sets the top bit. */
+    /* For the delivery, loss or duplication of a message, the message's index
+     * in state_tables.messages. For any other event, such as a timeout, a value
+     * made by EXPLORE_EVENT(). */
     uint32_t event;
-    /* For EXPLORE_AT_SERVER only: the server's state after it has handled the
-     * event. The array state_tables.servers lists every server state seen so
-     * far, and this is an index into it. */
+    /* An index into the table state_tables.servers, which gives the server's
+     * state after the event. Unused if the event drops or duplicates a
+     * message. */
     uint32_t to;
     size_t sent_count;
     /* The messages that the server sends, as indexes into
@@ -73,8 +73,8 @@ struct explore_search {
      * the cluster changes membership, because log entries then contain server
      * ids. */
     bool no_symmetry;
-    /* Normally NULL. A test can supply made-up past leaders and commits here.
-     * The model checker's safety checks then treat them as having happened. */
+    /* Normally NULL. A test can supply made-up past leaders and their logs
+     * here. The safety checks then treat those elections as having happened. */
     const struct safety_history *initial_history;
     struct state_tables tables;
     struct safety_histories histories;

@@ -248,9 +248,8 @@ static void order_held(const struct image *im, const struct raft_held *held,
             renamed(im->normalization, held->messages[i].to);
         size_t at = i;
 
-        /* Insertion sort by receiver id. Keep the sort stable, so that a server
-         * restored from its encoding still sends each receiver's messages in
-         * their original order. */
+        /* This insertion sort must be stable. Messages to the same receiver
+         * must keep their order, because that order affects behavior. */
         while (at > 0 && renamed(im->normalization,
                                  held->messages[order[at - 1]].to) > to) {
             order[at] = order[at - 1];

@@ -17,11 +17,13 @@ enum {
      * while it waits for a disk write to complete. */
     STATE_CODEC_MAX_HELD = 16,
     STATE_CODEC_MAX_BYTES = 8192,
-    /* The model checker encodes a log entry's contents as one byte. Values of
-     * 16 and above stand for configuration entries. */
+    /* The model checker encodes a log entry's contents as one byte. Bytes below
+     * this value are no-ops and client writes. Each byte from here up stands
+     * for one possible configuration (state_codec_entry.c). */
     STATE_CODEC_FIRST_CONFIG = 16,
-    /* In the model checker, all snapshots have the same size. They are sent
-     * either whole, or as two chunks of this many bytes. */
+    /* Half the size of a model checker snapshot, which can be sent in two
+     * chunks. Each half has one byte per log entry, plus one for the
+     * configuration. */
     STATE_CODEC_CHUNK_BYTES = EXPLORE_MAX_LOG + 1,
     STATE_CODEC_SNAPSHOT_BYTES = 2 * STATE_CODEC_CHUNK_BYTES
 };
@@ -45,9 +47,9 @@ struct decoded_message {
 struct decoded_server {
     raft_server_id id;
     struct raft_node *node; /* NULL while the server is down */
-    /* The server's disk. Encoding renumbers its pending writes from 1.
-     * Otherwise the model checker would treat two equal states as different,
-     * just because one had completed more writes. */
+    /* The server's disk. Disk writes have ever-growing sequence numbers, which
+     * would make equivalent states look different. So encoding renumbers the
+     * pending writes from 1. */
     struct sim_disk disk;
 };
 
@@ -67,8 +69,8 @@ void state_codec_decode_message(const uint8_t *bytes, size_t byte_count,
 /* Encodes the parts of a server's state that can affect its behavior. `bytes`
  * must have room for STATE_CODEC_MAX_BYTES. Returns the encoded length.
  *
- * If `renamed` is not NULL, each server id is written as renamed[id]. That lets
- * the model checker recognize states that differ only in ids. */
+ * If `renamed` is not NULL, each server id is written as renamed[id]. That
+ * array must have EXPLORE_SERVERS + 1 elements. */
 size_t state_codec_encode_server(const struct decoded_server *server,
                                  const raft_server_id *renamed, uint8_t *bytes);
 /* Decodes a server's whole state from `bytes`. Returns false if the encoded
@@ -115,11 +117,11 @@ uint8_t *state_codec_take_snapshot(const struct explore_log *state,
  * list is empty. */
 void state_codec_snapshot_state(const struct sim_snapshot *snapshot,
                                 struct explore_log *state);
-/* Decodes the cluster configuration in a snapshot into *config. Returns false
- * if the snapshot's checksum is wrong.
+/* Returns false if the snapshot's checksum is wrong. Otherwise decodes the
+ * snapshot's cluster configuration into *config, and returns true.
  *
- * If the cluster's membership is fixed, snapshots hold no configuration, and
- * *config is left unchanged. */
+ * If the cluster's membership is fixed, snapshots hold no configuration. The
+ * function then only verifies the checksum, and leaves *config unchanged. */
 bool state_codec_snapshot_config(const struct sim_snapshot *snapshot,
                                  struct raft_config *config);
 

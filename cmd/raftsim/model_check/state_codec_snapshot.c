@@ -23,15 +23,16 @@ uint8_t *state_codec_take_snapshot(const struct explore_log *state,
 
     bytes[0] = (uint8_t)meta->config.index;
     memcpy(bytes + 1, state->terms, EXPLORE_MAX_LOG);
-    /* A configuration with index 0 is the initial one. Every server knows it
-     * already, so the snapshot need not store it. */
+    /* A configuration has index 0 only if the cluster's membership is fixed.
+     * Every server then knows the configuration, so the snapshot need not store
+     * it. */
     if (meta->config.index > 0) {
         second[0] = state_codec_encode_config(&meta->config, NULL);
     }
     memcpy(second + 1, state->payloads, EXPLORE_MAX_LOG);
     meta->byte_count = STATE_CODEC_SNAPSHOT_BYTES;
-    /* If a buggy follower mixes up chunks of two different snapshots, this
-     * checksum will not match. */
+    /* A follower checks the bytes that it receives against this checksum. That
+     * detects a bug that combines chunks of two different snapshots. */
     meta->checksum =
         (uint32_t)explore_hash(bytes, STATE_CODEC_SNAPSHOT_BYTES, 0);
     return bytes;
@@ -111,8 +112,8 @@ void state_codec_snapshot_fields(struct image *im,
         snapshot->bytes[i] =
             (uint8_t)bounded(im, snapshot->bytes[i], UINT8_MAX);
     }
-    /* A snapshot from the leader may be incomplete, so its state includes the
-     * number of bytes received so far. */
+    /* A snapshot from the leader may still be arriving, so also encode or
+     * decode how many of its bytes have arrived. */
     if (is_received) {
         snapshot->stored =
             bounded(im, snapshot->stored, STATE_CODEC_SNAPSHOT_BYTES);

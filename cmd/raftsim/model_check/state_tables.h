@@ -19,20 +19,23 @@
 enum { EXPLORE_PERMUTATIONS = 6 };
 
 /* All ways to rename the three servers. Permutation p renames server `id` to
- * explore_permutations[p][id]. */
+ * explore_permutations[p][id]. Permutation 0 must leave the ids unchanged,
+ * because it is the only one used when symmetry is off. */
 extern const raft_server_id explore_permutations[EXPLORE_PERMUTATIONS]
                                                 [EXPLORE_SERVERS + 1];
 
 /* A summary of one server state, with the facts that the search needs. */
 struct explore_server {
-    /* Hashes of this server's state, one for each way to permute the server
-     * ids. They let the search recognize clusters that differ only in ids. */
+    /* A server's state contains server ids, such as votedFor. These are its
+     * hashes under each renaming of the ids. They let the search recognize
+     * clusters that differ only in ids. */
     uint64_t hashes[EXPLORE_PERMUTATIONS];
-    /* The position in state_tables.logs where the server's in-memory log is
-     * stored. That copy includes compacted entries. */
+    /* An index into the table state_tables.logs, which gives the server's log
+     * in memory. Logs in that table start at entry 1, because the model checker
+     * recovers compacted entries from the snapshot. */
     uint16_t log;
-    /* The position in state_tables.logs where the server's on-disk log is
-     * stored, including compacted entries. */
+    /* An index into the table state_tables.logs, which gives the entries on the
+     * server's disk: those in its snapshot, followed by those in its log. */
     uint16_t disk_log;
     /* The committed part of this server's log. Whole logs are kept in the table
      * state_tables.logs, and this is an index into that table. */
@@ -79,9 +82,10 @@ struct explore_transition {
     uint16_t violation;
 };
 
-/* Packs an event, such as a timeout or a crash, into 32 bits. The top bit is
- * set to distinguish it from a message delivery, which is represented by the
- * message's index in state_tables.messages. */
+/* Every event at a server is identified by a 32-bit number. For a message
+ * delivery, that is the message's index in state_tables.messages. This macro
+ * makes the numbers for all other events, and sets the top bit to keep them
+ * apart. */
 #define EXPLORE_EVENT(type, argument) \
     (0x80000000u | (uint32_t)(type) << 16 | (uint32_t)(argument))
 #define EXPLORE_CRASH(entries, states) \
@@ -127,7 +131,10 @@ size_t state_tables_memory(const struct state_tables *tables);
 uint32_t state_tables_initial_server(struct state_tables *tables,
                                      raft_server_id id);
 
-/* Returns what happens when `event` occurs at a server whose state is `server`.
+/* Returns how a server reacts to `event`: its next state, the messages that it
+ * sends, and any violation. `server` is the index of its current state in
+ * tables->servers.
+ *
  * The result is computed on first use and then cached. The pointer is valid
  * until the next call. */
 const struct explore_transition *

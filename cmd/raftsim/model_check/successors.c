@@ -149,9 +149,9 @@ static bool change(const struct visit *visit, size_t server_index,
     const struct explore_transition *transition = state_tables_transition(
         &visit->search->tables, next.servers[server_index], number);
 
-    /* Each model has a fixed list of membership changes to make. If the leader
-     * rejects this one, do not advance to the next, because a leader may accept
-     * it later. */
+    /* If the leader's state is unchanged, it has rejected the membership
+     * change, and there is no successor state. The change does not count as
+     * made, so the search tries it again in later states. */
     if (transition->to == next.servers[server_index] &&
         transition->violation == 0) {
         return true;
@@ -184,9 +184,9 @@ static bool crash(const struct visit *visit, size_t server_index)
     const struct explore_server server =
         visit->search->tables.servers[visit->from->servers[server_index]];
 
-    /* A crash can interrupt the oldest pending disk write, so try each number
-     * of entries that might survive. To interrupt a later write, the model
-     * checker first lets the earlier ones complete. */
+    /* A crash can leave an append half-written, so try each number of its
+     * entries that might survive. Only the oldest pending write is torn here. A
+     * newer write gets its turn in a later state, where it is the oldest. */
     for (uint32_t entries = 0; entries == 0 || entries < server.torn_entries;
          entries++) {
         for (uint32_t states = 0; states <= server.torn_states; states++) {

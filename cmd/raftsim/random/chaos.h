@@ -104,10 +104,10 @@ void chaos_print_totals(const struct chaos_totals *totals, FILE *out);
  * each gap unless `out` is NULL. A gap is one of these:
  * - A kind of event that never occurred.
  * - A Raft rule (raft/rules.h) that never applied.
- * - A conditional rule whose condition was never false.
+ * - A rule that tests a condition (RAFT_GUARD), but never found it false.
  *
- * The rule for a disk that loses acknowledged entries (LE_1) is exempt, because
- * that fault is never injected. */
+ * Rule LE_1 never counts as a gap. It handles a disk that loses acknowledged
+ * entries, and random runs never inject that fault. */
 unsigned chaos_count_missing(const struct chaos_totals *totals, FILE *out);
 
 /* How a run failed. */

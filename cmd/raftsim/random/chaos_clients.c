@@ -76,9 +76,9 @@ static struct sim_put next_command(struct chaos *chaos,
 /* Makes the client retry after an attempt to write has definitely failed. */
 static void try_again(struct chaos *chaos, struct chaos_client *client)
 {
-    /* This attempt has failed, so tell the linearizability checker that no read
-     * may return its value. Clients with sessions (section 8) are exempt: they
-     * resend the same value, and another attempt may succeed. */
+    /* Without a session, each attempt writes its own value, so no read may
+     * return the failed attempt's value. With a session (section 8), all
+     * attempts write the same value, and another attempt may succeed. */
     if (session_of(chaos, client) == 0) {
         history_write_rejected(chaos->history, client->operation);
     }
@@ -110,7 +110,8 @@ static void check_already_applied(struct chaos *chaos,
                                   struct chaos_client *client);
 
 /* Sends the server one batch of writes, with one write from each client in
- * `clients`. Returns true if the server accepted the batch. */
+ * `clients`. Returns true if the server accepted the batch. If the server stops
+ * during the call, chaos_on_event() makes the clients retry. */
 static bool write_batch(struct chaos *chaos, size_t server_index,
                         struct chaos_client *clients[], size_t count,
                         raft_index *first_index)
@@ -213,7 +214,8 @@ static void answer(struct chaos *chaos, struct chaos_client *client,
 }
 
 /* Gives a client its result if the server applied its write during the very
- * call that submitted it. That can happen in a one-server cluster. */
+ * call that submitted it, as in a one-server cluster. chaos_on_event() misses
+ * such a write, because the client does not know the write's log index yet. */
 static void check_already_applied(struct chaos *chaos,
                                   struct chaos_client *client)
 {

@@ -78,8 +78,8 @@ static bool take_snapshot(struct chaos *chaos, size_t server_index)
 
 /* ---- Redundant snapshots ------------------------------------------------- */
 
-/* Starts a sequence of faults that makes a follower install a snapshot of
- * entries that it already has (Figure 13, rule 6):
+/* Starts a sequence of faults that gives a follower a snapshot of entries that
+ * it already has (Figure 13, rule 6):
  * 1. Delay the AppendEntries to one follower, so that it falls behind.
  * 2. Compact the leader's log, so that the leader must send a snapshot.
  * 3. Deliver the delayed entries.
@@ -195,11 +195,15 @@ static bool step_isolated_change(struct chaos *chaos)
 
 /* ---- Delayed leadership transfers ---------------------------------------- */
 
-/* Starts a test for stale reads (Raft dissertation, section 6.4) by delaying
- * TimeoutNow until the leader abandons a leadership transfer.
+/* Starts a test for stale reads after a failed leadership transfer (Raft
+ * dissertation, section 6.4):
+ * 1. The leader sends TimeoutNow, which tells a follower to start an election.
+ * 2. Delay that message until the leader has abandoned the transfer.
+ * 3. Deliver it, and cut the links into the leader.
  *
- * TimeoutNow starts an election without waiting for the leader's lease to
- * expire. So the leader must stop trusting that lease. */
+ * The follower can now be elected without the old leader's knowledge. A lease
+ * lets a leader serve reads without asking a majority. If the old leader still
+ * trusted its lease, it would serve stale data. */
 static void start_late_transfer(struct chaos *chaos, size_t leader)
 {
     const size_t other = pick_other(chaos, leader);
@@ -265,9 +269,10 @@ static void mute_leader(struct chaos *chaos)
                        MAX_ELECTION_TIMEOUTS *
                            chaos->settings.election_ticks_max);
     if (sim_random_chance(&chaos->random, 500) && chaos_is_up(chaos, other)) {
-        /* Leader leases are safe only if a follower refuses to vote for a while
-         * after each heartbeat. Restart a follower, to test that it still
-         * refuses after a crash. */
+        /* A leader's lease relies on followers refusing to vote for a while
+         * after each heartbeat. A restarted follower has forgotten the last
+         * heartbeat, and may get a shorter election timeout. Test that it still
+         * refuses. */
         chaos_crash(chaos, other);
         chaos_restart(chaos, other);
     }

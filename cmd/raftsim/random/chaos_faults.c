@@ -12,8 +12,8 @@ static uint32_t some_ticks(struct chaos *chaos)
 
 /* ---- Servers ------------------------------------------------------------- */
 
-/* Returns true if any pending write survives a crash, in whole or in part.
- * `torn` selects the writes that reach the disk before the crash. */
+/* Returns true if at least one pending disk write survives a crash, in whole or
+ * in part. `torn` says how many writes and entries the crash spares. */
 static bool keeps_some(const struct sim_disk *disk,
                        const struct sim_torn_write *torn)
 {

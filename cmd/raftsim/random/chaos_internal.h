@@ -88,9 +88,9 @@ struct chaos_profile {
     /* If true, successive membership changes resize the cluster to 1, 3, 5 and
      * 2 members, and then repeat. If false, they choose random members. */
     bool vary_cluster_size;
-    /* True if this run tries to trick a leader into serving stale reads under
-     * its lease. To do so, it gives some servers very short election timeouts
-     * and others very long ones. */
+    /* True if this run stress-tests leader leases. Servers then get very short
+     * or very long election timeouts. A follower may thus time out while a
+     * leader still trusts its lease. */
     bool leases;
 };
 
@@ -126,9 +126,13 @@ struct chaos_fault_script {
      * leader. For example, it is the follower that receives a snapshot, or that
      * takes over as leader. */
     size_t other;
-    /* The log index that a new leader must apply before the test reconnects the
-     * old leader. Depending on the test, it is the index of a client write or
-     * of a membership change. */
+    /* Two scripts partition the leader, and reconnect it once a new leader has
+     * applied this log index.
+     *
+     * For FAULT_SCRIPT_LEASE, it is the index of the new leader's write. For
+     * FAULT_SCRIPT_ISOLATED_CHANGE, it is that of the old leader's
+     * configuration entry, and the script waits for keep_entries more
+     * entries. */
     raft_index index;
     bool leader_is_muted; /* True once the leader's outgoing links are cut. */
     /* The test FAULT_SCRIPT_SNAPSHOT_RACE makes the leader take one snapshot.
@@ -138,8 +142,8 @@ struct chaos_fault_script {
      * follower until that follower has received a snapshot. True once the delay
      * is over. */
     bool is_released;
-    /* The deadline of this sequence of faults, as a value of chaos->clock. An
-     * unfinished sequence is abandoned then. */
+    /* The script is abandoned if it is still running when chaos->clock reaches
+     * this value. */
     uint64_t until;
 };
 
@@ -150,8 +154,8 @@ struct chaos_server {
     uint32_t slow_ticks;   /* ticks until the slow disk recovers */
     /* The speed of the server's clock, as a percentage of the correct speed. */
     uint32_t percent;
-    /* Progress towards the server's next tick, in hundredths of a tick. A clock
-     * that runs fast or slow advances by fractions of a tick. */
+    /* The fraction of a tick that the server's clock has accumulated, in
+     * hundredths. Fractions arise when the clock runs fast or slow. */
     uint32_t clock_remainder;
 };
 

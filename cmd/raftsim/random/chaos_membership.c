@@ -6,9 +6,9 @@
 
 /* ---- Starting membership changes and snapshots --------------------------- */
 
-/* Picks random servers to form the next configuration. Successive changes aim
- * for 1, 3, 5 and 2 members. Leaves out the leader if possible, to test a
- * leader that removes itself. */
+/* Picks random servers to form the next configuration. Its size cycles through
+ * 1, 3, 5 and 2, limited by the number of servers. The leader is left out
+ * unless all servers are needed. */
 static driver_server_set draw_next_size(struct chaos *chaos, size_t leader)
 {
     static const size_t sizes[] = {1, 3, 5, 2};
@@ -143,9 +143,8 @@ static bool has_majority(const struct raft_config *config,
     return voters == 0 || present > voters / 2;
 }
 
-/* Returns true if a learner (a non-voting member) awaits promotion, and the
- * group `servers` might be too small for a majority afterwards. More voters can
- * mean more votes are needed. */
+/* Returns true if the set `servers` might lose its majority when the
+ * configuration's non-voting members (learners) become voters. */
 static bool has_learners_to_come(const struct raft_config *config,
                                  driver_server_set servers)
 {
@@ -158,9 +157,9 @@ static bool has_learners_to_come(const struct raft_config *config,
         has_learner = has_learner || !(member->in_old || member->in_new);
         has_all = has_all && (servers >> (member->id - 1) & 1u) != 0;
     }
-    /* Assume the worst instead of counting votes. If a learner may become a
-     * voter, only a group that contains every member is treated as a safe
-     * majority. */
+    /* Promoting a learner raises the number of voters. For example, {S1, S2} is
+     * a majority of three voters, but not of four. To be safe, assume that
+     * `servers` loses its majority unless it contains every member. */
     return has_learner && !has_all;
 }
 
@@ -205,9 +204,10 @@ bool chaos_may_be_disrupted(const struct chaos *chaos)
 {
     const struct raft_options *options = &chaos->settings.options;
 
-    /* Removed servers can disrupt the cluster with vote requests. One defense
-     * is PreVote; the other is leader stickiness (section 6) plus CheckQuorum.
-     * Return true if this run changes membership with neither defense. */
+    /* PreVote keeps a removed server from raising its term. Without PreVote,
+     * two options are needed together. `stickiness` makes followers ignore vote
+     * requests while a leader is active, and check_quorum makes the leader
+     * ignore them too. */
     return chaos->profile.change > 0 && !options->pre_vote &&
            !(options->stickiness && options->check_quorum);
 }

@@ -45,10 +45,10 @@ static struct raft_options draw_options(struct sim_random *random)
         options.lease = options.stickiness && coin(random);
         draw_limits(random, &options);
         if (!options.no_op) {
-            /* Without a no-op entry, a new leader needs a client write to
-             * commit older entries. Those entries could fill the limit on
-             * uncommitted bytes and block that write forever. So remove the
-             * limit. */
+            /* This run's leaders append no no-op entry, so only a client write
+             * can commit entries from earlier terms. If those entries filled
+             * the limit on uncommitted bytes, every write would be rejected
+             * forever. So remove the limit. */
             options.max_uncommitted_bytes = 0;
         }
         return options;
@@ -121,9 +121,9 @@ static void draw_leases(struct chaos *chaos)
 {
     struct cluster_settings *s = &chaos->settings;
 
-    /* Choices about leader leases use their own random generator. Using the
-     * main one would change what every seed does, and docs/mutants.md lists
-     * seeds that reproduce specific bugs. */
+    /* Choices about leader leases use their own random generator. Extra draws
+     * from the main generator would shift all its later numbers. The seeds
+     * listed in docs/mutants.md would then no longer reproduce their bugs. */
     chaos->lease_random.state = ~chaos->plan->seed;
     s->options.max_promise_ticks = 0;
     chaos->profile.leases =

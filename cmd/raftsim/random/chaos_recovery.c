@@ -162,9 +162,9 @@ static bool recovers_within(struct chaos *chaos, driver_server_set members,
         raft_term term = 0;
         int leader = only_leader(chaos, members, &term);
 
-        /* Send each new leader a client write. It needs an entry from its own
-         * term to commit older entries, and this run may have no-op entries
-         * turned off. */
+        /* Send each new leader a client write, in case the no-op entry is
+         * turned off. A leader can commit older entries only together with an
+         * entry from its own term. */
         if (leader >= 0 && term != written_term &&
             chaos_write_at(chaos, (size_t)leader, &last_index)) {
             written_term = term;
@@ -381,14 +381,15 @@ static void try_slow_disks(struct chaos *chaos, driver_server_set all)
     const int leader = chaos_leader(chaos, all);
     const driver_server_set others = leader < 0 ? 0 : all & ~(1u << leader);
 
-    /* Skip this test unless PreVote is on and the remaining servers form a
-     * quorum. Without PreVote, a candidate would start a new term before slow
-     * disks had saved the votes for it. */
+    /* An election on slow disks needs PreVote, which lets a candidate keep its
+     * term when it times out. Otherwise the candidate would start a new term
+     * before any vote arrived. The servers other than the leader must also form
+     * a quorum, because the leader is about to crash. */
     if (!chaos->settings.options.pre_vote || chaos->profile.leases ||
         !chaos_is_quorum(chaos, others)) {
-        /* This slow-disk test is also skipped in runs that test leader leases.
-         * Those runs use very short election timeouts, which would keep
-         * expiring while a disk saves a vote. */
+        /* Runs that stress-test leader leases are excluded too. Some of their
+         * servers have election timeouts far shorter than the disk delays
+         * chosen below. */
         return;
     }
     driver_mark(&chaos->driver, "the leader crashes while disks are slow");

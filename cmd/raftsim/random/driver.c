@@ -311,7 +311,8 @@ static void set_disk(struct driver *driver, size_t server_index, bool manual,
     server->manual_disk = manual;
     server->manual_snapshots = false;
     server->disk_slow_ticks = slow_ticks;
-    /* If writes now take no time, complete those that are still pending. */
+    /* When switching to a disk without delay, also complete the disk writes
+     * that are still pending. */
     if (!manual && slow_ticks == 0 && server->node != NULL) {
         (void)cluster_persist(driver->cluster, server_index,
                               server->disk.write_count);

@@ -29,9 +29,9 @@ typedef unsigned driver_server_set;
 /* Creates the cluster and starts every server. The caller must destroy
  * driver->cluster.
  *
- * If bootstrap_on_first_only is true, only S1 starts with the initial
- * configuration in its log. The other servers receive that entry through normal
- * log replication. */
+ * bootstrap_on_first_only matters only if settings->config_in_log is set. If it
+ * is true, only S1 starts with the initial configuration in its log. The other
+ * servers learn the configuration from a leader. */
 void driver_start(struct driver *driver,
                   const struct cluster_settings *settings,
                   bool bootstrap_on_first_only,
@@ -90,9 +90,9 @@ void driver_disk_slow(struct driver *driver, size_t server_index,
 void driver_disk_fails(struct driver *driver, size_t server_index);
 void driver_persist(struct driver *driver, size_t server_index, size_t count);
 void driver_apply_immediate(struct driver *driver, size_t server_index);
-/* Lets the server fall behind in applying committed entries. It applies at most
- * max_apply_entries by itself after each message, tick or other input. Call
- * driver_apply() to apply that many more. */
+/* Lets the server fall behind in applying committed entries. Each input, such
+ * as a message, then applies at most one batch (max_apply_entries). Each call
+ * to driver_apply() applies one more batch. */
 void driver_apply_manual(struct driver *driver, size_t server_index);
 void driver_apply(struct driver *driver, size_t server_index);
 

@@ -87,9 +87,10 @@ static void write_shrunk(FILE *out, const struct shrink *shrink)
             shrink_property(shrink));
     shrink_write(shrink, out);
     if (cluster_plugin != NULL) {
-        /* The failure involves the user's own state machine, which plain
-         * raftsim cannot replay. Add a `say` line, so that the scenario at
-         * least displays the error message. */
+        /* Only the user's test program contains the state machine that failed.
+         * Replaying this file in raftsim or the web UI therefore shows no
+         * failure. So end the file with a `say` command that displays the error
+         * message. */
         fprintf(out,
                 "say When this scenario was recorded, the test of your state "
                 "machine reported: %s\n",

@@ -17,8 +17,8 @@ enum job_outcome {
     /* The run failed. The worker will now save a file that reproduces the
      * failure, and then report again. */
     JOB_FAILED,
-    /* A worker's last report about a failure. The field file.path names the
-     * saved scenario file, or is empty if the worker crashed. */
+    /* Follows JOB_FAILED, once the worker has tried to save the scenario file.
+     * job_report.file describes the result. */
     JOB_FAILURE_WRITTEN
 };
 
@@ -53,7 +53,10 @@ int jobs_start(struct jobs *jobs, const struct random_search *search);
 
 /* Waits for the next result from any worker process. Returns 1 and sets *job
  * and *report if a result arrived. Returns 0 on a timeout or signal, and -1 if
- * all workers have exited. */
+ * all workers have exited.
+ *
+ * A worker's crash is also returned as a result, with the outcome
+ * JOB_FAILURE_WRITTEN and an empty report->file.path. */
 int jobs_wait(struct jobs *jobs, int timeout_ms, struct job **job,
               struct job_report *report);
 

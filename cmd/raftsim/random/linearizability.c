@@ -112,14 +112,15 @@ size_t history_completed_count(const struct history *history)
 
 /* ---- Functions that work out when a key held each value ------------------ */
 
-/* A zone is a time interval in which a key must have held `value`, at least
- * briefly, to explain that value's write and reads. Its ends are first_end and
- * last_begin, in either order. */
+/* A zone is the time interval in which a key must have held one value. It is
+ * computed from that value's operations: its write, and the reads that returned
+ * it. The zone lies between the two times below, and either of them can come
+ * first. */
 struct zone {
     uint64_t value;
-    /* The earliest end time of any write or read of `value`. */
+    /* The time at which the first of the value's operations ended. */
     uint64_t first_end;
-    /* The latest start time of any write or read of `value`. */
+    /* The time at which the last of the value's operations began. */
     uint64_t last_begin;
 };
 
@@ -204,14 +205,14 @@ static struct zone zone_of(const struct history_operation *write,
 
 /* ---- Conflicting zones --------------------------------------------------- */
 
-/* Returns true if the key must have held the value for this whole time
- * interval, and false if one instant is enough. Gibbons and Korach call the
- * first kind a "forward zone". */
+/* Returns true if the key must have held zone->value throughout the zone's time
+ * interval (a "forward" zone). Otherwise the value's write and reads all
+ * overlap, and could all take effect at any one instant of the interval. */
 static bool is_forward(const struct zone *zone)
 {
-    /* Suppose that a write of x=1 ends at time 3 (first_end), and a read of 1
-     * starts at 8 (last_begin). No value is written twice, so x stayed 1 from 3
-     * to 8. */
+    /* Test whether one operation ended before another began. Suppose that a
+     * write of x=1 ends at time 3, and a read of 1 begins at 8. No value is
+     * written twice, so x stayed 1 from 3 to 8. */
     return zone->first_end < zone->last_begin;
 }
 
@@ -232,33 +233,37 @@ static int by_left(const void *left, const void *right)
 
 /* Looks for two zones (time intervals) that contradict each other, such as "x
  * was 1 from time 3 to 8" and "x was 2 from time 5 to 9". Returns one of them
- * and stores the second in *other. Returns NULL if there is no such pair. */
+ * and stores the second in *other. Returns NULL if there is no such pair.
+ *
+ * A key holds one value at a time. So two forward zones (see is_forward()) must
+ * not overlap, and no zone may lie entirely inside a forward zone. */
 static const struct zone *find_conflict(struct zone *zones, size_t count,
                                         const struct zone **other)
 {
-    /* The most recent time interval throughout which the key had to keep one
-     * value, or NULL if the loop has found none yet. */
+    /* The latest interval so far in which the key's value cannot have changed,
+     * because clients saw the same value at both ends. The loop looks for
+     * another value inside this interval. */
     const struct zone *last = NULL;
 
     qsort(zones, count, sizeof(*zones), by_left);
     for (size_t i = 0; i < count; i++) {
         const struct zone *zone = &zones[i];
-        /* The key must have received zone->value by this time, because an
-         * operation that wrote or read the value had already finished. */
+        /* The time at which the first write or read of zone->value ended. The
+         * key must have had that value by then. */
         const uint64_t reached =
             is_forward(zone) ? left_of(zone) : right_of(zone);
 
-        /* A key cannot hold two values at once. Report a conflict if this
-         * zone's value had to appear while the key still had to keep an earlier
-         * value. */
+        /* Suppose that `last` shows that x was 1 from time 3 to 8. The current
+         * interval starts no earlier than 3. If it needs x to be 2 before time
+         * 8, x would have two values at once. */
         if (last != NULL && reached < right_of(last)) {
             *other = last;
             return zone;
         }
         if (is_forward(zone)) {
-            /* From now on, look for overlaps with this time interval instead of
-             * the previous one. The intervals are sorted by start time, so none
-             * of the remaining ones can overlap the previous one. */
+            /* This interval starts after `last` has ended, and the remaining
+             * intervals start later still. So none of them can overlap `last`,
+             * and we can forget it. */
             last = zone;
         }
     }
@@ -286,9 +291,9 @@ static size_t same_value_count(const struct history_operation *operations,
     return same;
 }
 
-/* Takes the operations on one value: its write, if any, followed by the reads
- * that returned it. Works out when the key held that value, and appends this
- * time interval (a "zone") to check->zones.
+/* Computes the time interval in which the key must have held one value, and
+ * appends it to check->zones. `operations` holds the write of that value, if
+ * any, and then the reads that returned it.
  *
  * Returns false if a read is impossible, for example because nobody wrote the
  * value. */

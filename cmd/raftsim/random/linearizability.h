@@ -34,9 +34,10 @@ size_t history_invoke_write(struct history *history, uint64_t key,
 /* Records the start of a read, and returns an id for the operation. */
 size_t history_invoke_read(struct history *history, uint64_t key);
 
-/* Record that a write succeeded, or that it was rejected. If a read returns the
- * value of a rejected write, the history is not linearizable. */
+/* Records that a write succeeded. */
 void history_write_succeeded(struct history *history, size_t operation);
+/* Records that a write was rejected. If a read returns that write's value, the
+ * history is not linearizable. */
 void history_write_rejected(struct history *history, size_t operation);
 /* Records the value that a read returned. Reads that never return are ignored
  * by the check. */

@@ -23,15 +23,12 @@ struct random_search {
 };
 
 /* A large randomized test with all Raft features enabled also checks its own
- * coverage. It fails if some kind of fault, or some branch of a Raft rule,
- * never occurred. These constants define "large". */
+ * coverage. It fails if some kind of event, or some branch of a Raft rule,
+ * never occurred. A test is large if it reaches both of these sizes. */
 enum {
-    /* With at least this many runs, a randomized test fails if some kind of
-     * fault or Raft rule was never exercised. */
+    /* The number of runs, one for each seed. */
     RANDOM_COVERAGE_MIN_RUNS = 1000,
-    /* Short runs cannot be expected to exercise every fault and Raft rule. So
-     * coverage is checked only if each run has at least this many inputs, such
-     * as messages and ticks. */
+    /* The number of inputs, such as messages and ticks, in each run. */
     RANDOM_COVERAGE_MIN_INPUTS = 2000
 };
 

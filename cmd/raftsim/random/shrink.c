@@ -17,9 +17,9 @@
  * stores it in `property`. An example is "Fig3:ES" for Election Safety. */
 static void name_property(const char *failure, char *property)
 {
-    /* For a message like "NAME: details", keep NAME. For a failed assertion,
-     * "core: REASON (raft/FILE:LINE)", keep "core: REASON", so that different
-     * assertions count as different failures. */
+    /* Two failures count as the same if their names match. The name of "NAME:
+     * details" is NAME. The name of a failed assertion, "core: REASON
+     * (raft/FILE:LINE)", is "core: REASON". */
     const bool is_core = strncmp(failure, "core: ", 6) == 0;
     const char *end = strstr(failure, is_core ? " (raft/" : ": ");
     const size_t length =
@@ -40,8 +40,8 @@ void shrink_begin_candidate(struct shrink *shrink)
 }
 
 /* Replays shrink->candidate, a simplified copy of a failing scenario. If the
- * copy still fails in the same way, saves it as shrink->best and returns
- * true. */
+ * copy still fails in the same way, saves it as shrink->best and returns true.
+ * The saved copy ends at the command that fails. */
 bool shrink_try(struct shrink *shrink)
 {
     const struct scenario scenario = {.name = shrink->scenario->name,
@@ -139,9 +139,9 @@ static void remove_kinds(struct shrink *shrink, size_t words)
             first = shrink->omitted[k] ? k : first;
             count += shrink->omitted[k] ? 1 : 0;
         }
-        /* Try deleting all events of the same kind as event i, such as all
-         * reads. Try each kind only once, at its first event, and only if it
-         * has enough events to be worthwhile. */
+        /* Try each kind of event once, when the loop reaches its first
+         * occurrence. Skip rare kinds, because a later pass tries removing each
+         * event individually. */
         if (first == i && count > 4) {
             (void)try_without_omitted(shrink);
         }
@@ -255,9 +255,10 @@ void shrink_write(const struct shrink *shrink, FILE *out)
     struct scenario_error error;
 
     for (size_t i = 0; i < shrink->best_count; i++) {
-        /* When a user's state machine is tested, its client writes are
-         * generated only as the scenario runs. So run this line, and let the
-         * plugin describe any write it generates in `out`. */
+        /* If a user's state machine is being tested, the saved file should show
+         * the writes that it received. Those writes are generated only while an
+         * event runs. So replay each event, with the writes printed to `out`
+         * (see machine_plugin.h). */
         if (cluster_plugin != NULL) {
             cluster_plugin->scenario_out = out;
             (void)player_step(player, &error);

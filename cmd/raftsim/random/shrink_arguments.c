@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MIT
  *
  * shrink_arguments.c - makes a failing scenario easier to read by simplifying
- * its commands. For example, it drops a command's optional arguments, or lowers
- * a count of ticks. It also replaces clock ticks with explicit election
- * timeouts. */
+ * its commands. It drops optional arguments and lowers numbers. It also
+ * replaces `tick` commands with `timeout`, which expires a server's election
+ * timer at once. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -82,9 +82,9 @@ static bool *find_elections(const struct shrink *shrink)
     return started_election;
 }
 
-/* Makes a failing scenario easier to shorten. An election normally needs many
- * `tick` commands to run down a timer. Replacing the last one with `timeout`,
- * which expires the timer at once, makes the others unnecessary. */
+/* Replaces each `tick` command that starts an election with `timeout`, which
+ * expires the election timer at once. The earlier ticks that ran down the timer
+ * can then be deleted. */
 void shrink_prepare(struct shrink *shrink)
 {
     const size_t count = shrink->best_count;
@@ -97,9 +97,9 @@ void shrink_prepare(struct shrink *shrink)
         }
     }
     if (!shrink_try(shrink)) {
-        /* The original failure disappeared when we made all elections start
-         * with a `timeout` command. Convert the elections one at a time
-         * instead, and keep each conversion that preserves the failure. */
+        /* We replaced every `tick` that starts an election with `timeout`, and
+         * the scenario no longer shows the bug. So replace those ticks one at a
+         * time, and keep each replacement that still shows the bug. */
         for (size_t i = count; i-- > 0 && shrink->best_count == count;) {
             if (started_election[i] && shrink->events_left > 0) {
                 convert_to_timeout(edit_candidate(shrink, i));
