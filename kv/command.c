@@ -17,8 +17,9 @@ enum {
     /* Size of the session id and the sequence number. Only format versions 2
      * and later have these fields. */
     SEQUENCE_BYTES = 8 + 8,
-    /* Size of the ticket, a number that identifies a transaction. Other
-     * commands have no ticket. */
+    /* Size of the ticket, the id that matches a transaction's results to the
+     * waiting client. Only format version 3, which is used for transactions,
+     * has this field. */
     TICKET_BYTES = 8,
     OPERATION_BYTES = 1 + 2, /* operation type and key length */
     EXTRA_BYTES = 8 + 8 + 8, /* flags, index, session */

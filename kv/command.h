@@ -31,8 +31,8 @@ enum kv_operation_type {
     KV_PUT = 1,
     KV_DELETE = 2,
 
-    /* A log entry can hold several operations only if it is a transaction, or
-     * if they are all KV_PUT or KV_DELETE. */
+    /* Outside a transaction, each of the following types must be the only
+     * operation in its command. */
 
     /* Like KV_PUT, but does nothing if the key already has the same value,
      * value type and flags. Clients that watch the key are then not woken
@@ -42,8 +42,9 @@ enum kv_operation_type {
      * log index that the operation specifies. An index of 0 means that the key
      * must not exist. */
     KV_CAS = 4,
-    /* Performs KV_SET and locks the key for the operation's session. Fails if
-     * another session holds the lock. */
+    /* Stores the value and locks the key for the client session named in the
+     * operation. Fails if that session does not exist, or if another session
+     * holds the lock. */
     KV_LOCK = 5,
     /* Stores a value, like KV_SET, and also unlocks the key. Only the session
      * that locked the key may do this; for any other, the operation fails. */
@@ -98,8 +99,8 @@ struct kv_operation {
 };
 
 /* Zeroes the fields that the operation's type does not use, such as the value
- * of a KV_DELETE. Pass only operations on keys: a KV_SESSION_CREATE would
- * wrongly lose its value. */
+ * of a KV_DELETE. Do not call it for KV_SESSION_CREATE, whose value it would
+ * wrongly clear. */
 void kv_operation_trim(struct kv_operation *operation);
 
 struct kv_command {

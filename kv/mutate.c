@@ -116,10 +116,9 @@ void kv_mutate_remove_keys(struct kv *kv, const struct kv_range *range)
     if (!range->is_prefix) {
         kv_mutate_unlock(kv, pair->session, range);
     } else if (held_count > 0) {
-        /* Some deleted keys were locked, and each client session keeps a list
-         * of its locks. Finding the holders would mean visiting every deleted
-         * key. Instead, have kv_apply_step() remove these keys from every
-         * session's list. */
+        /* Some keys under this prefix were locked, and their sessions still
+         * have records of those locks. Have kv_apply_step() visit each session
+         * and remove its records for the whole prefix at once. */
         kv_internal_range(KV_INTERNAL_SESSION, 0, &sessions);
         kv->rest.is_left = true;
         kv->rest.pairs = kv_span_of(kv->rest.before.root, &sessions.range);

@@ -19,8 +19,8 @@ struct kv_item {
     /* The next item in a linked list. An item is on a list while it waits to be
      * freed, or while kv_tree_build() turns sorted items into a tree. */
     struct kv_item *next;
-    /* The reference count. References are held by parent nodes, by any list
-     * that contains the item, and by code that is using the item. */
+    /* The reference count of this pair or node. References are held by parent
+     * nodes, by readers, and by a list that links it through `next`. */
     atomic_uint owners;
     /* Height above the tree's leaves. A leaf, which is a key-value pair, has
      * height 0. */
@@ -32,8 +32,8 @@ struct kv_item {
 struct kv_pair {
     raft_index create_index; /* log index of the entry that created the key */
 
-    /* lock_index, session and flags stay 0 while all commands use the oldest
-     * encoding, format version 1. That format has no locks or flags. */
+    /* Commands in format version 1 cannot set the next three fields. They are 0
+     * until a command in a newer format is applied. */
 
     /* How many times the key has been locked, by any session. Despite its name,
      * this is not a log index. */

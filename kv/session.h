@@ -29,23 +29,29 @@ struct kv_session {
     /* A free-form description of the session, for clients to read. */
     const uint8_t *about;
     size_t about_bytes;
-    /* The keys that nobody may lock until this session expires, each followed
-     * by a NUL. Only the leader's own dummy sessions block keys (see
-     * KV_DELAY_TEXT). In a client's session, this is NULL. */
+    /* NULL for a client's session. For a dummy session (see below), the keys
+     * that nobody may lock yet, each followed by a NUL. An empty list stands
+     * for all keys. */
     const char *delayed;
 };
 
-/* A dummy session is a timer that the leader creates. Until it expires, the
- * leader refuses to lock the keys that it lists. See "The lock-delay after a
- * session ends" in docs/storage.md. */
+/* After a session ends, nobody may lock its keys for a while, so that the
+ * former holder has time to notice and stop. The leader stores this delay as a
+ * dummy session, which is saved and expires like any other.
+ *
+ * Until a dummy session expires, the leader refuses to lock the keys that it
+ * lists. An empty list stands for all keys. See "The lock-delay after a session
+ * ends" in docs/storage.md. */
 
-/* The text that starts a dummy session's description. Do not add the missing
- * closing brace: existing data files contain these exact bytes. */
+/* Marks a session as a dummy: its description (`about`) is this text, a NUL,
+ * and then the blocked keys. The text makes older releases show a session named
+ * "lock-delay". Do not add a closing brace: existing data files contain these
+ * exact bytes. */
 #define KV_DELAY_TEXT "{\"Name\":\"lock-delay\""
 
-/* Writes a client session's fixed-size settings, such as its time to live, to
- * `bytes`. The value of a KV_SESSION_CREATE operation must be these bytes
- * followed by session->about. */
+/* Writes a session's fixed-size settings, such as its time to live, to `bytes`.
+ * To build the value of a KV_SESSION_CREATE operation, append the session's
+ * free-form description (`about`). */
 void kv_session_encode(const struct kv_session *session,
                        uint8_t bytes[KV_SESSION_BYTES]);
 
@@ -55,8 +61,8 @@ void kv_session_encode(const struct kv_session *session,
 struct kv_session kv_session_of(const uint8_t *key,
                                 const struct kv_value *value);
 
-/* The size of the key under which the map stores a session: a 2-byte prefix and
- * the session id. */
+/* The size of the key under which a client session is stored: a 2-byte prefix
+ * and the session id. */
 enum { KV_SESSION_KEY_BYTES = 2 + 8 };
 
 /* The kinds of internal record that the state machine keeps for sessions. The
@@ -67,15 +73,15 @@ enum { KV_SESSION_KEY_BYTES = 2 + 8 };
  * session id. No client key can collide with it, because client keys contain no
  * NUL. */
 enum kv_internal_kind {
-    /* A hidden key that exists while a client session holds a lock. It ends
-     * with the name of the locked key, and has an empty value. */
+    /* A record that exists while a session holds a lock. In the record's key,
+     * the name of the locked key follows the session id. The value is empty. */
     KV_INTERNAL_LOCK = 'h',
     /* An internal record that holds the sequence number and outcome of a
      * client's latest write, to detect retries (section 8). For its layout, see
      * "Internal keys" in docs/storage.md. */
     KV_INTERNAL_SEQUENCE = 'n',
-    /* An internal record that holds a session's settings and description.
-     * kv_session_of() decodes it. */
+    /* The record of the session itself. Its value encodes a struct kv_session,
+     * which kv_session_of() decodes. */
     KV_INTERNAL_SESSION = 's'
 };
 
@@ -86,9 +92,9 @@ struct kv_internal_range {
     struct kv_range range;
 };
 
-/* Client sessions and their locks are stored under hidden keys. Sets *range to
- * select the hidden keys of one `kind` for session `id`, or for all sessions if
- * `id` is 0. */
+/* Sets *range to select one kind of internal record, such as locks, for session
+ * `id`. An `id` of 0 selects all sessions. The range can be passed to
+ * kv_read(), or watched. */
 void kv_internal_range(enum kv_internal_kind kind, uint64_t id,
                        struct kv_internal_range *range);
 

@@ -76,9 +76,10 @@ static bool put_pair(void *context, const struct kv_pair *pair)
 {
     struct writer *w = context;
     const raft_index moved_to = w->snapshot->moved_to;
-    /* Disaster recovery can undo writes that clients have seen. So a recovery
-     * snapshot says that every client key last changed at the new log index
-     * `moved_to`. That makes clients read their keys again. */
+    /* `moved_to` is nonzero if this snapshot starts a cluster that is being
+     * recovered, perhaps with writes lost. Clients detect a change by a key's
+     * changed_index. So raise that index on every key that clients have
+     * stored. */
     const bool is_moved =
         moved_to != 0 && !kv_is_internal_key(pair->bytes, pair->key_bytes);
     uint8_t header[SNAPSHOT_PAIR_BYTES + SNAPSHOT_PAIR_V2_EXTRA_BYTES];
@@ -86,9 +87,9 @@ static bool put_pair(void *context, const struct kv_pair *pair)
     put_u16(header, pair->key_bytes);
     header[2] = pair->tag;
     put_u32(header + 3, pair->value_bytes);
-    /* Internal keys always keep their changed_index. A client session stores
-     * the log index of its last write there, and a retry of that write must get
-     * the same answer. */
+    /* The store's own session records never get the index `moved_to`. Their
+     * changed_index is the log index of a client's last write, and a retry must
+     * be answered with that same index. */
     put_u64(header + 7, is_moved ? moved_to : pair->changed_index);
     put_u64(header + 15, pair->create_index);
     put_u64(header + 23, pair->lock_index);

@@ -33,9 +33,9 @@ void kv_txn_free(struct kv_txn *txn)
     }
 }
 
-/* Releases the lock, if any, on the next key that a transaction has deleted by
- * prefix. Handles only one key, because handling millions in one call would
- * delay heartbeats. */
+/* When a transaction deletes a key prefix, sessions are left with records of
+ * their locks on the deleted keys. Each call cleans up after one key, because
+ * handling millions at once would delay heartbeats. */
 bool kv_txn_release_next_lock(struct kv *kv)
 {
     struct kv_deleted_tree *const tree =
@@ -86,9 +86,10 @@ static enum kv_result execute_operation(struct kv *kv,
         sums.pair_bytes + sums.pair_count * KV_TXN_PAIR_BYTES;
 
     if (op->type == KV_DELETE_TREE && sums.held_count > 0) {
-        /* Release the deleted keys' locks later. Nobody can notice the delay.
-         * Transactions never read a session's list of locks, and clients keep
-         * reading the old store until all the locks are released. */
+        /* Sessions keep records of their locks on the keys that we are
+         * deleting. Remove those later, in steps. Nobody can notice:
+         * transactions never read the records, and readers see none of this
+         * entry's changes until the last step. */
         kv->deleted_trees[kv->deleted_tree_count++] =
             (struct kv_deleted_tree){kv_tree_retain(kv->root), span};
     }
@@ -155,13 +156,12 @@ enum kv_result kv_txn_apply(struct kv *kv, struct kv_command_reader reader)
         kv_txn_drop_deleted_trees(kv);
     }
     kv->rest.is_left = kv->deleted_tree_count > 0;
-    /* On rollback, remove everything that this transaction added to the garbage
-     * list, kv->gone. Otherwise a later write could add a restored pair to the
-     * list a second time, which would corrupt the list. */
+    /* A rollback returns the deleted and replaced pairs to the store, so take
+     * them off the garbage list, kv->gone. An item has only one `next` pointer.
+     * If a later write added it again, the list would be corrupt. */
     while (!holds && kv->gone != gone_before) {
-        /* Pop one item from the list of items waiting to be freed. This cannot
-         * free data that the rollback must restore: we still hold a reference
-         * to the tree from before the transaction. */
+        /* Drop the garbage list's newest item. Nothing that the rollback needs
+         * is freed, because the old tree, `before`, still refers to it. */
         kv->gone = kv_tree_free(kv->gone, 1);
     }
     kv_tree_release_later(holds ? before : kv->root, &kv->gone);

@@ -11,19 +11,23 @@
 #include "kv/kv.h"
 #include "kv/tree.h"
 
-/* A transaction fails if it reads more than KV_TXN_READ_BYTES in total. Reading
- * a pair costs its size plus KV_TXN_PAIR_BYTES. All servers must use the same
- * values, or a transaction could fail on some and succeed on others. */
+/* Limits how much one transaction may read. Each pair read counts as its size
+ * plus KV_TXN_PAIR_BYTES, and the transaction fails if the sum exceeds
+ * KV_TXN_READ_BYTES.
+ *
+ * All servers must use the same values, or a transaction could fail on some and
+ * succeed on others. */
 enum { KV_TXN_READ_BYTES = 8 << 20, KV_TXN_PAIR_BYTES = 200 };
 
 struct kv_txn_result {
     enum kv_result result;
-    /* A counted reference to the operation's key-value pair, or NULL if the key
-     * is missing. A read by prefix references the whole tree instead, to avoid
-     * copying. Read either kind with kv_txn_each(). */
+    /* A counted reference to the data that the operation returns; read it with
+     * kv_txn_each(). For KV_GET_TREE, this is the root of the whole tree.
+     * Otherwise it is the key's pair after the operation, or NULL if the key is
+     * missing. */
     struct kv_item *held;
-    /* For a read by prefix, the positions of the matching keys in sorted
-     * order. */
+    /* For KV_GET_TREE, the run of pairs in the tree `held` that match the
+     * prefix. */
     struct kv_span span;
 };
 
@@ -40,15 +44,15 @@ struct kv_txn {
 };
 
 /* Registers *txn to receive a transaction's results when its log entry is
- * applied. *txn must stay valid until kv_txn_end(). */
-void kv_txn_begin(struct kv *kv,
-                  /* *txn must be all zeros except for txn->ticket. The ticket
-                   * must be a unique nonzero id, equal to the one in the
-                   * transaction's command. */
-                  struct kv_txn *txn);
+ * applied. The results are stored nowhere else, so call this first. The caller
+ * owns *txn, which must stay valid until kv_txn_end().
+ *
+ * The entry is matched to *txn by a unique nonzero id, the ticket. Put the same
+ * id in txn->ticket and kv_command.ticket, and zero the rest of *txn. */
+void kv_txn_begin(struct kv *kv, struct kv_txn *txn);
 
-/* Undoes kv_txn_begin(), so that `txn` no longer waits for results. Any results
- * that it has received stay valid until kv_txn_free(). */
+/* Undoes kv_txn_begin(), so that applying a log entry no longer writes to *txn.
+ * Results that are already in *txn stay valid until kv_txn_free(). */
 void kv_txn_end(struct kv *kv, struct kv_txn *txn);
 
 /* Runs a read-only transaction on the current map, without a log entry, and

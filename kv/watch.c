@@ -99,9 +99,9 @@ static bool affects(const struct kv *kv, const struct kv_range *range,
     if (is_within(range, &watch->range)) {
         return true;
     }
-    /* Suppose that all keys under "a/" are about to be deleted, and the watch
-     * covers only "a/b". Report the change only if it will remove a key that
-     * the watch covers. */
+    /* The remaining case is the deletion of a prefix, such as "a/", that
+     * contains a narrower watch, such as "a/b". Notify that watch only if one
+     * of its keys exists. */
     return is_within(&watch->range, range) &&
            kv_first(kv->root, kv_span_of(kv->root, &watch->range)) != NULL;
 }

@@ -49,9 +49,8 @@ const char *net_switch_send_request(struct net *net, struct net_peer *peer)
         return net_reason_foreign_cluster;
     }
     if (connection->protocol_version < frame_version_of(FRAME_SWITCH_CLUSTER)) {
-        /* We want to add this peer as a member, so it must leave its own
-         * cluster. Its software is too old to be asked, which counts as a
-         * refusal. */
+        /* The peer's protocol version has no request to switch clusters. Treat
+         * that as a refusal. */
         peer->declined = true;
     }
     if (peer->declined) {
@@ -87,9 +86,8 @@ const char *net_switch_on_request(struct net *net,
                                   struct net_connection *connection,
                                   const struct frame_route *route)
 {
-    /* Another cluster's leader wants us to leave our cluster and join it.
-     * Handle only one such request per connection, or our replies to a flood of
-     * them could fill the send queue. */
+    /* Handle only one request per connection. A flood of them could otherwise
+     * swamp the application, or fill the send queue with our replies. */
     if (!connection->foreign || connection->switch_requested ||
         route->to != net->self.server_id ||
         route->cluster_id != connection->hello.cluster_id) {

@@ -32,8 +32,9 @@ static const char *announced_by(const struct net *net,
 }
 
 /* Chooses the address for the next connection attempt, normally the one in the
- * configuration. If that fails, every second attempt tries an alternative, such
- * as an address that the peer announced to us. */
+ * configuration. After a failure, attempts alternate between that address and
+ * another, if we know one. For example, the peer may have announced a new
+ * address. */
 static const char *choose_address(const struct net *net,
                                   const struct net_peer *peer)
 {

@@ -24,9 +24,9 @@ static bool is_peer_of(const struct net_peer *peer,
     if (sought == target->server_id) {
         return true;
     }
-    /* The address matches, but the server id does not. Unless the caller wants
-     * an exact match, accept an unknown id, which stands for any server. Also
-     * accept if the wanted server actually answered. */
+    /* The address matches, but we dialed it for a different server id. A loose
+     * match allows that if either id is 0, meaning any server. It also allows
+     * it if the last server to answer there had the target's id. */
     return !exactly &&
            (sought == RAFT_NO_SERVER || target->server_id == RAFT_NO_SERVER ||
             (peer->hello_known && peer->hello.server_id == target->server_id));
@@ -37,9 +37,9 @@ static bool is_peer_of(const struct net_peer *peer,
 static struct net_peer *take_matching_peer(struct net_peer *old[], size_t count,
                                            const struct net_target *target)
 {
-    /* Scan old[] twice. First look for a connection with the target's address
-     * and server id. Failing that, settle for the same address and an id that
-     * is_peer_of() finds compatible. */
+    /* Make two passes over the existing connections. The first requires the
+     * same address and server id. The second also accepts a looser match of the
+     * id, such as an id that is not known yet. */
     for (int exactly = 1; exactly >= 0; exactly--) {
         for (size_t i = 0; i < count; i++) {
             struct net_peer *const peer = old[i];
@@ -146,8 +146,8 @@ bool net_redial(struct net *net, raft_server_id server_id)
             continue;
         }
         peer->awaiting_hello = true;
-        /* Make the next attempt dial the peer's configured address. With a
-         * failure on record, it might dial a fallback address instead. */
+        /* Forget earlier failures, so that the next attempt uses the configured
+         * address. After a failure, dial.c also tries other addresses. */
         peer->last_failure_ms = 0;
         peer->backoff_ms = 0;
         if (peer->state == NET_PEER_WAITING) {

@@ -49,9 +49,9 @@ static bool is_same_server(const struct net_connection *existing,
            existing->hello.server_id == hello->server_id;
 }
 
-/* Checks whether another process already uses the server id in `hello`, as
- * happens when a data directory is copied. Returns that process's live
- * connection, or NULL. Processes are told apart by their addresses. */
+/* Detects two processes with one server id, as happens when a data directory is
+ * copied. `hello` has just arrived on `newest`. Returns another live connection
+ * with the same id but a different address, or NULL. */
 static const struct net_connection *
 find_duplicate(const struct net *net, const struct net_connection *newest,
                const struct net_hello *hello)
@@ -122,9 +122,9 @@ static const char *reply_to_hello(struct net *net,
         net->stats.frames_rejected++;
         net_log_rejection(net, connection->from, rejection);
     } else if (frame->route.to == net->self.server_id) {
-        /* A peer that does not know us yet addresses its HELLO to id 0, and may
-         * soon hang up. This peer used our real id, so this connection replaces
-         * its older ones. */
+        /* The peer has reconnected, so close its older connections. We skip
+         * this for a HELLO addressed to id 0. Its sender may only be checking
+         * who listens here, and still need its older connection. */
         close_older(net, connection);
     }
     const char *const reason = net_connection_send_hello(net, connection, id);
@@ -164,8 +164,9 @@ const char *net_inbound_on_hello(struct net *net,
         return "the peer's server id changed during the connection";
     }
     const char *rejection = check_server_ids(net, frame, text);
-    /* If two processes use one server id, the one that connected first wins.
-     * Otherwise they would keep reconnecting and displacing each other. */
+    /* If two live processes use one server id, we normally keep the one that
+     * connected first. Otherwise they would keep reconnecting and displacing
+     * each other. */
     const struct net_connection *const first =
         rejection == NULL ? find_duplicate(net, connection, &frame->hello)
                           : NULL;

@@ -41,9 +41,9 @@ oldest_non_member(const struct net *net, bool unidentified_only, size_t *count)
 static void evict_if_needed(struct net *net)
 {
     const bool is_full = net->inbound_count == NET_MAX_INBOUND;
-    /* Connections from non-members are limited to NET_MAX_UNIDENTIFIED. Before
-     * we join a cluster, that would hit our future members too. So until then,
-     * connections that passed the handshake are exempt. */
+    /* Until we join a cluster, even our future peers are non-members. To
+     * protect them, connections whose HELLO we accepted then do not count
+     * toward the non-member limit, and are closed last. */
     const bool has_no_cluster = net->self.cluster_id == 0;
     size_t count;
     struct net_connection *victim =
@@ -141,8 +141,9 @@ const char *net_inbound_on_frame(struct net *net,
                    ? "a frame's sender id differs from the id in the handshake"
                    : "the first frame was not a HELLO handshake";
     }
-    /* Another cluster's leader wants to add us as a member. Handle its request
-     * now, because the next check discards all traffic from other clusters. */
+    /* This frame asks us to leave our cluster and join the sender's, which a
+     * newly started server may still do. Handle it now, because the next check
+     * discards all traffic from other clusters. */
     if (frame->type == FRAME_SWITCH_CLUSTER) {
         return net_switch_on_request(net, connection, &frame->route);
     }

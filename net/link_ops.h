@@ -28,14 +28,13 @@ struct net_link_ops {
      * "method" of connecting, and we try them in turn. A server has several
      * keys during key rotation. */
     size_t method_count;
-    /* Sets up a new connection on socket `fd`. Sets *link to the encryption
-     * state, or to NULL for plaintext. Returns NULL on success, or an error
-     * message. */
-    const char *(*open)(void *self, int fd,
-                        /* If we dialed: the index of the TLS key to use, below
-                         * method_count (one index may stand for plaintext). If
-                         * we accepted the connection: NET_LINK_INBOUND. */
-                        int method, void **link);
+    /* Sets up a new connection on socket `fd`, and stores its encryption state
+     * in *link. Returns NULL on success, or an error message.
+     *
+     * For a connection that we accepted, `method` is NET_LINK_INBOUND. If we
+     * dialed, it selects a TLS key, from 0 to method_count - 1. One of these
+     * values may select plaintext, which leaves *link unchanged (NULL). */
+    const char *(*open)(void *self, int fd, int method, void **link);
     /* Frees a connection's encryption state. The caller closes the socket. */
     void (*close)(void *link);
     /* Reads up to `max` decrypted bytes, and sets *count to the number read (0
@@ -45,13 +44,13 @@ struct net_link_ops {
     /* Sends bytes, and sets *count to the number accepted (0 if it would
      * block). Returns NULL, or the reason to close the connection.
      *
-     * The next call must begin with the remaining bytes, unchanged, because
-     * some may already have been encrypted. */
+     * Bytes that were not accepted may still have been encrypted already. So
+     * the next call must begin with exactly those bytes. */
     const char *(*send)(void *link, const uint8_t *bytes, size_t byte_count,
                         size_t *count);
-    /* Returns false if the connection's TLS key is no longer configured. For an
-     * unencrypted connection (`link` is NULL), returns false if encryption is
-     * now required. */
+    /* Returns true if the connection's TLS key is still accepted; the keys can
+     * change while we run. If `link` is NULL, returns true if plaintext
+     * connections are accepted. */
     bool (*is_valid)(const void *self, const void *link);
 };
 

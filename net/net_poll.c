@@ -137,8 +137,8 @@ static int sleep_for(struct net *net, uint64_t ms)
         net_select_readable(&net->select_set, net->wake_fds.read_fd)) {
         net_wake_drain(&net->wake_fds);
     }
-    /* We are awake now, so clear the request to wake up. While the flag is set,
-     * net_wake() assumes that a wake-up is pending, and does nothing. */
+    /* We are awake now, so clear the flag. While it is set, net_wake() assumes
+     * that a wake-up is pending, and does nothing. */
     atomic_exchange(&net->wake_wanted, false);
     errno = error;
     return count;

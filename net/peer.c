@@ -30,13 +30,12 @@ struct net_peer *net_peer_create(struct net *net,
     return peer;
 }
 
-/* Sends the peer's queued output. If the socket was full last time, does
- * nothing until it becomes writable. */
+/* Sends as much of the peer's queued output as possible without blocking. */
 void net_peer_flush(struct net *net, struct net_peer *peer)
 {
-    /* If the last write stalled, wait for the socket to become writable. During
-     * the handshake, though, write again regardless: TLS also stalls writes
-     * until the peer's handshake data arrives. */
+    /* If the last write stalled on an open connection, wait until the socket is
+     * writable. During the handshake, retry on every poll instead. TLS is then
+     * waiting for the peer's data, not for room in the socket. */
     if (peer->state < NET_PEER_HANDSHAKING ||
         (peer->state == NET_PEER_OPEN && peer->connection.blocked) ||
         !net_connection_has_output(&peer->connection)) {
@@ -110,9 +109,10 @@ static const char *mark_open(struct net *net, struct net_peer *peer)
         net->now_ms + NET_PING_INTERVAL * (uint64_t)net->heartbeat_ms;
     net_log(net, "peer connected addr=%s id=%016" PRIx64, peer->dialled,
             peer->hello.server_id);
-    /* If we have only now learned the peer's id, send another HELLO, addressed
-     * to that id. This tells the peer to close any connections left over from
-     * our earlier attempts or restarts. */
+    /* If we dialed without knowing the peer's id, our first HELLO was addressed
+     * to id 0. The peer treats that as a mere probe, and keeps any stale
+     * connections from us. A second HELLO, with its real id, makes it close
+     * them (handshake.c). */
     return peer->target.server_id == RAFT_NO_SERVER
                ? net_connection_send_hello(net, &peer->connection,
                                            peer->hello.server_id)
@@ -147,8 +147,9 @@ static const char *handle_hello(struct net *net, struct net_peer *peer,
 
     if (net_peer_has_moved(peer) &&
         hello->server_id != peer->target.server_id) {
-        /* We only guessed that the peer might be at this address, and the guess
-         * was wrong. Record nothing about the server that answered. */
+        /* The configured address failed, so we tried another one (dial.c), but
+         * a different server answered. Do not record its HELLO as the
+         * peer's. */
         return net_reason_wrong_server;
     }
     peer->awaiting_hello = false;
@@ -172,8 +173,9 @@ static const char *handle_hello(struct net *net, struct net_peer *peer,
     } else if (reason == net_reason_foreign_cluster && !was_open) {
         reason = net_switch_send_request(net, peer);
     }
-    /* Report the HELLO even if the peer has an unexpected id. That is how we
-     * detect a member that lost its data and restarted with a new id. */
+    /* Tell the application who answered, even if the id is unexpected. That is
+     * how it detects a member that lost its data and restarted with a new
+     * id. */
     report_hello(net, &peer->hello);
     return reason;
 }

@@ -171,8 +171,8 @@ void net_invite(struct net *net, raft_server_id server_id)
 }
 
 /* Returns what the given server said about itself in its handshake, or NULL.
- * Prefers a connection that we opened to one that we accepted, because any
- * process can connect to us and claim an id. */
+ * Prefers an open outbound connection to an inbound one, because we chose its
+ * address ourselves. */
 const struct net_hello *net_hello_of(const struct net *net,
                                      raft_server_id server_id)
 {
@@ -206,8 +206,7 @@ void net_add_hint(struct net *net, const char *address)
             return;
         }
     }
-    /* A hint is a fallback address at which to look for an unreachable member.
-     * If the list is full, drop the oldest hint. */
+    /* If the list of fallback addresses is full, drop the oldest one. */
     if (net->hint_count == NET_MAX_HINTS) {
         net->hint_count--;
         memmove(net->hints[0], net->hints[1],
@@ -233,9 +232,9 @@ static void configure(void *self, const struct raft_config *config)
     net->has_moved = false;
     for (size_t i = 0; i < config->member_count; i++) {
         const struct raft_member *const member = &config->members[i];
-        /* If we have moved, the configuration may still list our old address.
-         * Another member may have taken over that address, so dial it and
-         * accept whichever server answers. */
+        /* The configuration may list us at an address other than the one that
+         * we announce. Dial it without expecting any id, to learn whether it
+         * still leads to us. */
         const bool is_old_address =
             member->id == net->self.server_id &&
             strcmp(member->address, net->self.raft_address) != 0;

@@ -25,9 +25,11 @@ static void send_ping(struct net *net, struct net_peer *peer)
         return;
     }
     peer->ping_sent = true;
-    /* Record where the PING ends in the output stream, so that we can tell when
-     * TCP has delivered it. A slight overestimate is harmless, because it only
-     * delays the timeout a little. */
+    /* Record where the PING ends in the output stream. Until TCP has delivered
+     * that much, its progress extends our wait for the reply.
+     *
+     * The position is slightly too high if an earlier heartbeat is later
+     * removed from the queue. That only extends the wait a little. */
     peer->ping_end = connection->sent_bytes + net_buffer_count(&connection->tx);
     peer->acked_bytes = acked_bytes(connection);
     peer->acked_ms = net->now_ms;
@@ -37,9 +39,10 @@ static void check_pong_timeout(struct net *net, struct net_peer *peer)
 {
     const uint64_t acked = acked_bytes(&peer->connection);
 
-    /* Restart the timeout while TCP is still delivering data queued ahead of
-     * the PING. Once the PING is delivered, ignore TCP's progress: a kernel
-     * acknowledges data even if the process hangs. */
+    /* On a slow link, the PING can wait a long time behind earlier data. Until
+     * it is delivered, count TCP acknowledgments as signs of life. After that
+     * the peer must respond itself, because a kernel acknowledges data even if
+     * the process hangs. */
     if (acked > peer->acked_bytes && peer->acked_bytes < peer->ping_end) {
         peer->acked_ms = net->now_ms;
     }

@@ -13,8 +13,9 @@
  * with 'R', the first byte of a frame's magic number. */
 enum { TLS_ALERT = 21, TLS_HANDSHAKE = 22 };
 
-/* Returns the size limit for frame bodies on this connection. Only inbound
- * connections from members may carry frames larger than a HELLO. */
+/* Returns the size limit for frame bodies on this connection. Members send
+ * their large messages on connections that they opened to us. Every other
+ * connection gets a small limit, just enough for the handshake and replies. */
 static uint32_t max_body_bytes(const struct net *net,
                                const struct net_connection *connection)
 {
@@ -154,7 +155,7 @@ receive_some(struct net *net, struct net_connection *connection, size_t *count)
     return NULL;
 }
 
-/* Makes up a heartbeat for our own Raft node while a large AppendEntries
+/* Passes a synthetic heartbeat to our own Raft node while a large AppendEntries
  * request is still arriving. The leader's real heartbeats are stuck behind that
  * request, so we would otherwise start an election. */
 static void deliver_implied_heartbeat(struct net *net,
@@ -163,7 +164,8 @@ static void deliver_implied_heartbeat(struct net *net,
     const struct net_buffer *const rx = &connection->rx;
     struct frame frame;
 
-    /* Make up at most one heartbeat per heartbeat interval. */
+    /* Deliver at most one heartbeat per interval, however often more bytes of
+     * the request arrive. */
     if (connection->peer == NULL && connection->fd >= 0 &&
         net->now_ms - connection->last_heartbeat_ms >= net->heartbeat_ms &&
         frame_peek_heartbeat(rx->bytes + rx->start, net_buffer_count(rx),

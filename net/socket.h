@@ -39,8 +39,9 @@ int net_listen_on(const struct net_address *address);
  * or -1 with errno set. On systems with TCP_USER_TIMEOUT, the connection fails
  * if sent data goes unacknowledged for `silence_ms`. */
 int net_connect_to(const struct net_address *address, uint32_t silence_ms);
-/* Accepts a connection. The result and `silence_ms` are as for
- * net_connect_to(). */
+/* Accepts a connection. Returns a non-blocking socket that the caller must
+ * close, or -1 with errno set. `silence_ms` limits how long sent data may go
+ * unacknowledged, as in net_connect_to(). */
 int net_accept_from(int listen_fd, struct net_address *address,
                     uint32_t silence_ms);
 

@@ -144,7 +144,10 @@ struct raft_install_snapshot_result {
     uint64_t bytes_stored;
     /* The next three fields echo the InstallSnapshot request, so that the
      * leader knows which request is being answered. They are 0 if the request's
-     * term was outdated. */
+     * term was outdated.
+     *
+     * A follower also sends this message unasked after installing a snapshot.
+     * Then read_round and sent_tick are 0. */
     raft_index last_included_index;
     uint64_t read_round;
     raft_tick sent_tick;

@@ -303,8 +303,9 @@ static bool is_valid_chunk(const struct raft_install_snapshot *is)
         return false;
     }
     if (is->is_heartbeat) {
-        /* Unlike in the paper, an InstallSnapshot request can serve as a mere
-         * heartbeat. It must then carry no snapshot data. */
+        /* During a snapshot transfer, the leader also uses InstallSnapshot as
+         * its heartbeat (an addition to the paper). A heartbeat must have no
+         * data, and must not set `done`. */
         return is->byte_count == 0 && !is->done;
     }
     /* The final chunk must set `done`, and is the only one that may be

@@ -154,9 +154,9 @@ static const char *close_reason(const struct link *link, int result)
         return NULL;
     }
     if (SSL_session_reused(link->ssl)) {
-        /* Despite its name, SSL_session_reused() tells us that both sides
-         * accepted the pre-shared key. So this failure is a lost connection,
-         * not a wrong key. */
+        /* The read or write failed. Despite its name, SSL_session_reused()
+         * means that both sides had accepted the pre-shared key. So report a
+         * lost connection, not a wrong key. */
         return "connection closed by the peer";
     }
     /* Check whether we dialed a port that does not speak TLS, such as an HTTP

@@ -2,12 +2,13 @@
  *
  * storage.h - a server's data directory: its identity, its term and vote, and
  * the write-ahead log (WAL). Snapshots are in snapshot_files.h, and
- * docs/storage.md describes the file formats. Only raft/storage/ may write,
- * fsync or rename files (`make layers` checks this).
+ * docs/storage.md describes the file formats. In a server, only raft/storage/
+ * may make the system calls that write, fsync or rename files (`make layers`
+ * checks this).
  *
- * Call these functions from one thread at a time. On failure, they return -1 or
- * NULL and fill in *error. A failure never destroys durable data, and never
- * makes incomplete data look complete. */
+ * Unless stated otherwise, call these functions from one thread at a time. On
+ * failure, they return -1 or NULL and fill in *error. A failure never destroys
+ * durable data, and never makes incomplete data look complete. */
 #ifndef RAFT_STORAGE_STORAGE_H
 #define RAFT_STORAGE_STORAGE_H
 
