@@ -66,6 +66,12 @@ static bool remove_deadline(struct sessions *s, const uint8_t *key,
     return found;
 }
 
+void sessions_delay_all_locks(struct sessions *sessions, uint64_t until_ns)
+{
+    sessions->all_locks_delayed_until_ns =
+        raft_max(sessions->all_locks_delayed_until_ns, until_ns);
+}
+
 /* The state of start_timers() while it walks over the sessions in the store. */
 struct setting {
     struct sessions *sessions;
@@ -84,7 +90,7 @@ static bool start(void *context, const uint8_t *key, size_t key_bytes,
 
     sessions_set_deadline(setting->sessions, key, key_bytes, end_ns);
     if (session.delayed != NULL && *session.delayed == '\0') {
-        setting->sessions->all_locks_delayed_until_ns = end_ns;
+        sessions_delay_all_locks(setting->sessions, end_ns);
     }
     for (const char *k = session.delayed; k != NULL && *k != '\0';
          k += strlen(k) + 1) {

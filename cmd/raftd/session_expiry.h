@@ -110,6 +110,9 @@ struct kv_operation sessions_first_operation(const uint8_t *bytes,
  * earlier timer. The key is copied. */
 void sessions_set_deadline(struct sessions *s, const uint8_t *key,
                            size_t key_bytes, uint64_t time_ns);
+/* Blocks the locking of every key until `until_ns`. Never shortens a delay that
+ * is already running. */
+void sessions_delay_all_locks(struct sessions *sessions, uint64_t until_ns);
 /* Proposes a command with a single operation, and stores its log index in
  * *index. Returns false if Raft rejects the proposal or memory runs out. */
 bool sessions_propose(struct raftd *raftd, const struct kv_operation *op,
