@@ -19,23 +19,26 @@
 
 typedef unsigned long long ull;
 
-/* Each simulated server has a copy of the state machine under test. These are
- * the array indexes of three more copies, outside the cluster. They never crash
- * or load a snapshot, so they show what the servers should output. */
+/* Indexes into plugin_state.copies[], which holds copies of the state machine
+ * under test. The simulated servers' copies come first. The extra copies named
+ * here never crash or load a snapshot, so they show what the servers should
+ * output. */
 enum {
-    /* Applies each write first. Every other copy of the state machine must get
-     * the same result. */
+    /* The reference copy for apply(). It applies each write before any other
+     * copy of the state machine does, and the others must get its result. */
     COPY_FIRST = CLUSTER_MAX_SERVERS,
     /* This copy repeats each write, to check that apply() is deterministic. */
     COPY_SECOND,
-    /* Applies each write, and also serves reads. If only this copy of the state
-     * machine gets a different result, a read has modified its state. */
+    /* This copy applies each write and, unlike the two above, also serves
+     * reads. If it gets a different result while those two agree, a read has
+     * modified its state. */
     COPY_READ,
     COPY_COUNT
 };
-/* The three callbacks whose output must be the same on all servers: the state
- * machine's apply(), and the `.read` and `.wrong` fields of struct trial.
- * `.wrong` checks the application's invariants. */
+/* The user's callbacks whose output must be the same on all servers:
+ *   - apply() returns the result of a write;
+ *   - read() answers a query about the state;
+ *   - wrong() describes a broken invariant, if there is one. */
 enum { OUTPUT_APPLY, OUTPUT_READ, OUTPUT_WRONG, OUTPUT_COUNT };
 
 struct output {
@@ -56,8 +59,9 @@ struct step {
     uint64_t random;
     /* The encoded write, or empty if this log entry is not a client write. */
     struct bytes command;
-    /* What every server must output at this log entry: the write's result, a
-     * query's answer, and the verdict of the invariant check. */
+    /* After applying a write, each server also runs the user's query and
+     * invariant check. These are the outputs that all servers must get from
+     * those three calls at this log entry. */
     struct output output[OUTPUT_COUNT];
     struct bytes snapshot; /* the snapshot taken at this entry, if any */
 };
@@ -78,14 +82,14 @@ struct plugin_state {
     struct step *steps;
     size_t step_count, step_capacity;
     uint64_t time_us;
-    /* A snapshot is made in two steps: freeze the state, then serialize it.
-     * This is a frozen state, or NULL. We serialize it as late as possible, to
-     * check that later writes do not alter it. */
+    /* A frozen state that is waiting to be serialized into a snapshot, or NULL
+     * if none is waiting. We serialize it as late as possible, to check that
+     * later writes do not alter it. */
     void *held;
     raft_index held_index;
-    /* The state of the state machine under test, copied before a query or
-     * snapshot. We compare it afterwards, because only apply() may change the
-     * state. */
+    /* A copy of the user's state, made before a query or snapshot. Afterwards
+     * the state must still equal this copy, because only apply() may change
+     * it. */
     void *before;
     /* The name of the user's callback that is running, or NULL. */
     const char *running_callback;
@@ -230,9 +234,9 @@ static void end_read_only_call(struct plugin_state *plugin_state,
 
 /* ---- Writes and reads ---------------------------------------------------- */
 
-/* Fails the test if copies of the user's state machine give different output at
- * log index `index`. One reference copy always runs first, and its output is
- * saved as the expected value. */
+/* Checks the output that one copy of the user's state machine gave at log index
+ * `index`. Each callback has a reference copy, which always runs first and has
+ * its output saved. The test fails if any other copy's output differs. */
 static void compare_output(struct plugin_state *plugin_state, size_t copy_index,
                            raft_index index, int callback, struct output output)
 {
@@ -339,9 +343,9 @@ static void apply(struct plugin_state *plugin_state, size_t copy_index,
     struct server_reply reply = {0};
 
     memcpy(command_buffer, command->at, command->count);
-    /* The user's apply() must not call rand(), or servers would diverge. Seed
-     * the generator, so that we know its next number. If apply() uses up that
-     * number, our own rand() below returns a different one. */
+    /* Detect whether the user's apply() calls rand(), which would make servers
+     * diverge. After this seeding, we know which number rand() returns next. If
+     * our own rand() below returns another number, apply() has called it. */
     srand(1); /* NOLINT */
     plugin_state->running_callback = "apply()";
     (void)machine->apply(machine->self, index, &entry, &out, &applied, &reply);
@@ -362,11 +366,12 @@ static void apply(struct plugin_state *plugin_state, size_t copy_index,
                    output_of(reply.bytes, reply.byte_count));
 }
 
-/* Appends a record for the next log entry to plugin_state->steps. Passes
- * `random` to the user's write() callback to generate the entry's write, which
- * gets the timestamp `time_us`.
+/* Appends a `struct step`, which describes the next log entry, to
+ * plugin_state->steps.
  *
- * For an entry without a write, such as a no-op, `random` must be 0. */
+ * If `random` is 0, the entry has no write; use that for a no-op, for example.
+ * Otherwise the user's write() callback generates a write from `random`, and
+ * the write gets the timestamp `time_us`. */
 static void add_step_at(struct plugin_state *plugin_state, uint64_t random,
                         uint64_t time_us)
 {
@@ -403,8 +408,9 @@ static void add_step_at(struct plugin_state *plugin_state, uint64_t random,
     }
 }
 
-/* Like add_step_at(), but chooses a random timestamp, up to about four minutes
- * after the previous write's. */
+/* Adds the next log entry to the test's list of entries, with a write generated
+ * from `random` (or no write, if `random` is 0). The write gets a random
+ * timestamp, up to about four minutes after the previous write's. */
 static void add_step(struct plugin_state *plugin_state, uint64_t random)
 {
     if (random != 0) {
@@ -503,9 +509,9 @@ static void on_saved(struct cluster_server *server, raft_index index)
 
     plugin_state->held = copy->machine.hold(copy->machine.self);
     plugin_state->held_index = index;
-    /* Check that taking the snapshot did not modify the state. Skip this if the
-     * state machine has a hold() callback. That makes a copy-on-write copy of
-     * the state, for example, and may need to update reference counts. */
+    /* Check that taking the snapshot did not modify the state, unless the user
+     * supplies a hold() callback. hold() freezes the state for a snapshot, for
+     * example by copy-on-write, and may need to update reference counts. */
     end_read_only_call(plugin_state, user_state,
                        current_trial->machine->hold == NULL);
     if (plugin_state->held == NULL) {
@@ -609,9 +615,10 @@ struct machine_plugin *trial_plugin_init(const struct trial *trial)
 
 enum { MINUTE = 60, HOUR = 60 * MINUTE, DAY = 24 * HOUR };
 
-/* The clock test backdates writes by common timeouts, longest first. Given one
- * such duration in seconds, returns the next shorter one. The step shrinks from
- * a day to an hour, a minute and finally a second. */
+/* Counts down through round durations that a state machine might use as
+ * timeouts. Given one in seconds, returns the next shorter one. It counts in
+ * days down to 2 days, then in hours down to 2 hours, in minutes down to 2
+ * minutes, and finally in seconds. */
 static int next_age(int age)
 {
     if (age > 2 * DAY) {
@@ -630,9 +637,9 @@ static uint64_t hash_reads(struct plugin_state *plugin_state, uint64_t hash)
         begin_read_only_call(plugin_state, COPY_FIRST, "read()", false);
     char answer[REPLICA_ANSWER_BYTES + GUARD_BYTES];
 
-    /* The user's read() callback is allowed to print local times. Switch to UTC
-     * first, so that its output is the same whichever time zone is being
-     * tested. */
+    /* We compare this hash between runs in different time zones, to catch an
+     * apply() that uses local time. But read() is allowed to print local times,
+     * so always call it in UTC. */
     (void)setenv("TZ", "UTC0", 1);
     tzset();
     for (uint64_t i = 0; i < 100 && current_trial->read != NULL; i++) {
@@ -651,10 +658,13 @@ struct trial_hashes trial_plugin_run_standalone(time_t last_write)
         plugin_state_of(&(struct cluster){.checker = checker_create()});
     uint64_t hash = 0;
 
-    /* Backdate a few writes by each common timeout, such as 5 minutes.
-     * Whichever of these timeouts the state machine uses, some writes then
-     * expire at `last_write`. If it reads the real clock, runs before and after
-     * that time give different results. */
+    /* Catch a state machine that expires data by the real clock. Suppose that
+     * its keys last 5 minutes. A write stamped 5 minutes before the time
+     * `last_write` then expires at `last_write`, so runs before and after that
+     * time give different results.
+     *
+     * We do not know the state machine's timeout, so make a few writes for each
+     * common one. */
     for (int age = 366 * DAY; age >= 0; age = next_age(age)) {
         const int64_t second = last_write > age ? last_write - age : 0;
 

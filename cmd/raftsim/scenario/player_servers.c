@@ -43,9 +43,11 @@ static struct sim_torn_write torn_half(const struct sim_disk *disk)
     return torn;
 }
 
-/* Parses the optional argument of the `crash` command into *torn, which says
- * which disk writes survive the crash (see docs/scenarios.md). For the bare
- * word `torn`, sets *half instead: half of the last write is lost. */
+/* Parses the optional argument of the `crash` command, which says which disk
+ * writes survive the crash (see docs/scenarios.md).
+ *   - The arguments "torn=W,E,H" and "lost=N" fill in *torn.
+ *   - Plain "torn" only sets *half, meaning that half of the last write is
+ *     lost. */
 static enum player_result parse_torn_write(struct player *player, bool *half,
                                            struct sim_torn_write *torn)
 {

@@ -17,9 +17,11 @@ const struct player_setup player_default_setup = {
                 .election_ticks_max = 20,
                 .heartbeat_ticks = 3}};
 
-/* Replaces the cluster with a new one that has the settings in `setup`. The new
- * disks are empty, so this fails if a `given` line has already filled a
- * disk. */
+/* Replaces the cluster with a new one that has empty disks and the settings in
+ * `setup`.
+ *
+ * Fails if the scenario has already filled a disk with the `given` command,
+ * because that data would be lost. */
 enum player_result player_set_up(struct player *player,
                                  const struct player_setup *setup)
 {

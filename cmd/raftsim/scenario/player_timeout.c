@@ -27,14 +27,15 @@ raft_term player_term(const struct player *player, size_t server_index)
 }
 
 /* Returns a number that grows whenever the server starts an election or a
- * PreVote round. */
+ * PreVote round. The caller only needs to know whether it has changed. */
 static uint64_t campaign_count(const struct player *player, size_t server_index)
 {
     const struct raft_node *node = player->cluster->servers[server_index].node;
 
-    /* An election raises the term, and a PreVote round raises the count of rule
-     * PV_1. So the sum changes whenever either begins, which is all that the
-     * caller needs to know. */
+    /* An election raises the term, but a PreVote round does not. So add the
+     * number of PreVote rounds that the server has started. The node counts
+     * those as uses of PV_1, the rule "start a PreVote round" in
+     * raft/rules.h. */
     return player_term(player, server_index) +
            raft_node_rule_count(node, PV_1)->taken;
 }

@@ -20,13 +20,15 @@ struct field {
     size_t offset;
 };
 
-/* Builds a `struct field` that describes `member` of the struct `type`.
+/* Builds a `struct field` that describes one member of a struct. For example:
  *
- * `part` is the path to a nested member, such as `request_vote.` with its dot.
- * Leave it empty for a direct member.
+ *     FIELD(struct raft_message, request_vote., last_log_term, 64)
  *
- * `kind` is the member's C type: SWITCH for bool, 32 for uint32_t, or 64 for
- * uint64_t. */
+ * describes the uint64_t at message.request_vote.last_log_term. Note the dot
+ * that ends `part`. Leave `part` empty if the member is not nested.
+ *
+ * For `kind`, pass 64 if the member is a uint64_t, 32 if it is a uint32_t, or
+ * SWITCH if it is a bool (an on/off switch). */
 #define FIELD(type, part, member, kind)                    \
     {                                                      \
 #member, FIELD_##kind, offsetof(type, part member) \

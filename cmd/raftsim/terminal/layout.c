@@ -138,8 +138,9 @@ static void share_rows(struct panels *panels)
         size_t wanted = rounds[i].up_to;
 
         if (panel == WHY && wanted < panels->first_rule) {
-            /* This panel explains the event's Raft rules, most important first.
-             * Try to fit at least that first explanation completely. */
+            /* The WHY panel explains the Raft rules that the event used. Ask
+             * for enough screen rows to explain at least the most important
+             * rule in full. */
             wanted = panels->first_rule;
         }
         wanted = wanted < rows ? wanted : rows;

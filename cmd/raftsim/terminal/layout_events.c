@@ -159,9 +159,9 @@ void layout_draw_annotations(struct canvas *canvas,
     }
     if (verb == SCENARIO_SAY &&
         quiz_is_revealed_at(timeline->recording, timeline->position)) {
-        /* A quiz solution is on screen, and the next event is the `expect` line
-         * that checks it. Show that event's commentary too, because it usually
-         * explains the solution. */
+        /* A quiz solution is on screen. The `say` lines that explain it usually
+         * follow the next event, an `expect` line that checks the solution.
+         * Extend the range of lines shown to include them. */
         end++;
     }
     for (size_t i = timeline->first_lines[timeline->position];

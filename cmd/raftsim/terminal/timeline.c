@@ -29,8 +29,10 @@ static struct cluster_state state_at(const struct recording *recording,
 }
 
 /* Moves to event number `position`, and summarizes its effects for the UI.
- * Effects before recording->sim_events[already_shown] are left out; pass 0 to
- * include all. */
+ *
+ * The array recording->sim_events lists the effects of all events, such as
+ * messages sent. The summary skips the array's first `already_shown` elements;
+ * pass 0 to skip none. */
 static void set_position(struct timeline *timeline, size_t position,
                          size_t already_shown)
 {
@@ -46,8 +48,8 @@ static void set_position(struct timeline *timeline, size_t position,
     timeline->violated = timeline->core_aborted = false;
     if (position > 0 && position <= recording->event_count) {
         timeline->part = recording->events[position - 1];
-        /* When timeline_advance() lengthens a `run` event, the user has already
-         * seen its earlier ticks. Describe only the new ones. */
+        /* timeline_advance() can add more ticks to a final `run` command that
+         * the user has already seen. Describe only the added ticks. */
         if (already_shown > timeline->part.first) {
             timeline->part.count -= already_shown - timeline->part.first;
             timeline->part.first = already_shown;
@@ -71,9 +73,9 @@ static bool is_event(enum scenario_verb verb)
            verb != SCENARIO_OPTIONS && verb != SCENARIO_GIVEN;
 }
 
-/* Numbers the events that the user can step through, and records in
- * timeline->first_lines where each one is. Starts at scenario->events[line],
- * and skips text and setup commands. */
+/* Numbers the events that the user can step through, skipping text and setup
+ * commands. Scans the array scenario->events from index `line`, and stores each
+ * event's array index in timeline->first_lines. */
 static void find_positions(struct timeline *timeline, size_t line)
 {
     const struct scenario *scenario = timeline->scenario;
@@ -139,7 +141,7 @@ void timeline_advance(struct timeline *timeline, uint64_t ticks)
     set_position(timeline, timeline->last_position, already_shown);
 }
 
-/* ---- Running until a condition holds ------------------------------------- */
+/* ---- Event search -------------------------------------------------------- */
 
 enum { MAX_CONDITIONS = 8 };
 

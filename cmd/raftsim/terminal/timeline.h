@@ -22,16 +22,18 @@ struct timeline {
     /* The number of the last event that was played. It is less than event_count
      * if a failure ended the scenario early. */
     size_t last_position;
-    /* Event number n is scenario->events[first_lines[n]]. The table is needed
-     * because that array also holds text and setup lines, which get no number.
+    /* Maps an event number, as used for positions, to an index in
+     * scenario->events. The two differ because text and setup lines have an
+     * index but no event number.
      *
-     * An event's commentary follows it, up to index first_lines[n + 1]. */
+     * The commentary on event n lies between the indexes first_lines[n] and
+     * first_lines[n + 1]. */
     size_t *first_lines;
-    /* Added to `position` to get the event number that the user sees. It is 0
-     * for a scenario.
+    /* The number of earlier events that the timeline does not hold. Add it to
+     * `position` to get the event number that the user sees.
      *
-     * When a run of real servers is replayed, the timeline holds only the
-     * current event. This is then the number of events before that one. */
+     * It is 0 for a scenario. A replay of real servers holds only the current
+     * event, so at event 100 the offset is 99. */
     size_t position_offset;
 
     size_t position;
@@ -49,18 +51,22 @@ struct timeline {
     struct cluster_state before;
     struct cluster_state now;
     struct event_summary event_summary;
-    /* The current event's effects that the UI should show, such as messages
-     * sent. After timeline_advance(), it covers only the newly simulated
-     * ticks. */
+    /* The effects of the current event that the UI should show, such as
+     * messages sent. Normally that is all of them. After timeline_advance()
+     * adds ticks to the event, the effects already shown are left out. */
     struct recording_event part;
-    /* The first kept_blocks allocations in recording->arena hold the recording
-     * itself. The rest hold display data, and are freed when the user moves to
-     * another event. */
+    /* How many allocations in recording->arena to keep when the user moves to
+     * another event. These first allocations hold the recording itself. Later
+     * ones hold display data, and are freed. */
     size_t kept_blocks;
 };
 
-/* Returns the current event's number as the user sees it. It differs from
- * timeline->position only when a run of real servers is replayed. */
+/* Returns the current event's number as the user sees it. For a scenario, that
+ * is simply timeline->position.
+ *
+ * When a trace of real servers is replayed, the timeline holds only one event
+ * at a time. At event 100, timeline->position is 1, but this function returns
+ * 100. */
 static inline size_t timeline_absolute_position(const struct timeline *timeline)
 {
     return timeline->position_offset + timeline->position;
@@ -79,15 +85,14 @@ void timeline_seek(struct timeline *timeline, size_t position);
 /* Call this after scenario_extend(). Plays what was added to the scenario, and
  * goes to the end.
  *
- * Pass the `ticks` that scenario_extend() reported. For example, that is 3 if a
- * final `run 5 delay=2` became `run 8 delay=2`. */
+ * `ticks` is the number of ticks added to a final `run` command, as reported by
+ * scenario_extend(). It is 3 if `run 5 delay=2` became `run 8 delay=2`. */
 void timeline_extend(struct timeline *timeline, uint64_t ticks);
 
-/* Simulates `ticks` more ticks, as if the scenario's last event had lasted
- * longer. Afterwards, timeline->event_summary describes only the new ticks.
+/* Continues the scenario's last event, which must be `run N delay=D`, for
+ * `ticks` more ticks with the same message delay D.
  *
- * That event must be `run N delay=D`. The new ticks use its message delay,
- * D. */
+ * Afterwards, timeline->event_summary describes only the new ticks. */
 void timeline_advance(struct timeline *timeline, uint64_t ticks);
 
 /* Moves forward until all `conditions` hold, as in "S1.commit=2 S2.term=3" (see
@@ -109,12 +114,12 @@ char *timeline_event_text(const struct timeline *timeline, size_t position,
 const char *timeline_title(const struct timeline *timeline);
 const char *timeline_mark(const struct timeline *timeline);
 
-/* Returns the length of the scenario's text up to the end of the current event
- * and its commentary, without any final section heading. A command that the
- * user types replaces the rest.
+/* Returns how many bytes of the scenario's text to keep if the user types a
+ * command now. The typed command replaces the remaining text.
  *
- * If the current event failed, the text ends before it, because nothing after a
- * failure is played. */
+ * We keep everything through the current event and its commentary, except a
+ * trailing section heading. If the current event failed, we keep only the text
+ * before it, because nothing after a failure is played. */
 size_t timeline_source_length(const struct timeline *timeline);
 
 /* Returns true if a section heading (a `mark` line) follows event number

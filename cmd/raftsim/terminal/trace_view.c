@@ -127,9 +127,9 @@ static struct cluster_state capture_cluster(struct replay *replay,
     return cluster_state;
 }
 
-/* Fills in `timeline` so that the UI can show one step of a replayed server.
- * The step consists of any message received, the Raft rules checked, and the
- * messages sent. */
+/* Fills in `timeline` so that the UI can show how a replayed server handled one
+ * input. The UI shows the message received (if any), the Raft rules that the
+ * server evaluated, and the messages that it sent. */
 static void summarize_step(struct replay *replay,
                            const struct traced_server *server,
                            struct timeline *timeline)

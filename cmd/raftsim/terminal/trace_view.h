@@ -13,11 +13,12 @@
 /* In the UI, the traced servers are named S1, S2 and so on, in the order of
  * their trace directories. Cluster members without a trace come last. */
 
-/* Moves the replay to event number `position`, and makes *timeline show that
- * event alone. Messages sent during earlier events are not shown.
+/* Moves the replay to event number `position`, and fills in *timeline, from
+ * which the UI draws the screen. The timeline holds only that one event, so
+ * messages sent during earlier events are not shown.
  *
- * Zero *timeline before the first call, and free it with timeline_close() after
- * the last. */
+ * The caller must set *timeline to all zeros before the first call, and free it
+ * with timeline_close() after the last. */
 void trace_view_seek(struct replay *replay, size_t position,
                      struct timeline *timeline);
 
