@@ -6,14 +6,15 @@
 
 /* ---- Starting membership changes and snapshots --------------------------- */
 
-/* Picks random servers to form the next configuration. Its size cycles through
- * 1, 3, 5 and 2, limited by the number of servers. The leader is left out
- * unless all servers are needed. */
+/* Returns a random set of servers for the next membership change. Successive
+ * changes ask for 1, 3, 5 and 2 members, and then repeat. */
 static driver_server_set draw_next_size(struct chaos *chaos, size_t leader)
 {
     static const size_t sizes[] = {1, 3, 5, 2};
     const size_t count = chaos->settings.server_count;
     const size_t size = sizes[chaos->size_changes_begun % 4];
+    /* If the cluster has more servers than `size`, choose only among those
+     * other than the leader. Otherwise take every server. */
     driver_server_set members = size < count ? 0 : 1u << leader;
     size_t left = size < count ? size : count - 1;
 
@@ -143,8 +144,9 @@ static bool has_majority(const struct raft_config *config,
     return voters == 0 || present > voters / 2;
 }
 
-/* Returns true if the set `servers` might lose its majority when the
- * configuration's non-voting members (learners) become voters. */
+/* Returns true if `servers` might not be a majority once the learners
+ * (non-voting members) are promoted to voters. For example, two servers are a
+ * majority of three voters, but not of four. */
 static bool has_learners_to_come(const struct raft_config *config,
                                  driver_server_set servers)
 {
@@ -157,9 +159,8 @@ static bool has_learners_to_come(const struct raft_config *config,
         has_learner = has_learner || !(member->in_old || member->in_new);
         has_all = has_all && (servers >> (member->id - 1) & 1u) != 0;
     }
-    /* Promoting a learner raises the number of voters. For example, {S1, S2} is
-     * a majority of three voters, but not of four. To be safe, assume that
-     * `servers` loses its majority unless it contains every member. */
+    /* To be safe, assume that only a group with every member is sure to be a
+     * majority after learners become voters. */
     return has_learner && !has_all;
 }
 
@@ -204,10 +205,12 @@ bool chaos_may_be_disrupted(const struct chaos *chaos)
 {
     const struct raft_options *options = &chaos->settings.options;
 
-    /* PreVote keeps a removed server from raising its term. Without PreVote,
-     * two options are needed together. `stickiness` makes followers ignore vote
-     * requests while a leader is active, and check_quorum makes the leader
-     * ignore them too. */
+    /* A removed server can depose the leader by requesting votes in a higher
+     * term. There are two defenses:
+     * - PreVote keeps the removed server from raising its term.
+     * - While a leader is active, followers ignore vote requests
+     *   (`stickiness`), and so does the leader (check_quorum). This defense
+     *   needs both options. */
     return chaos->profile.change > 0 && !options->pre_vote &&
            !(options->stickiness && options->check_quorum);
 }

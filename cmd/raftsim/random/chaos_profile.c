@@ -45,10 +45,10 @@ static struct raft_options draw_options(struct sim_random *random)
         options.lease = options.stickiness && coin(random);
         draw_limits(random, &options);
         if (!options.no_op) {
-            /* This run's leaders append no no-op entry, so only a client write
-             * can commit entries from earlier terms. If those entries filled
-             * the limit on uncommitted bytes, every write would be rejected
-             * forever. So remove the limit. */
+            /* Remove the limit on uncommitted bytes, to avoid a deadlock.
+             * Without the no-op entry, a new leader needs a client write to
+             * commit entries from earlier terms. But if those entries already
+             * fill the limit, the leader rejects every write. */
             options.max_uncommitted_bytes = 0;
         }
         return options;

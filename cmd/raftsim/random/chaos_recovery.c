@@ -162,9 +162,9 @@ static bool recovers_within(struct chaos *chaos, driver_server_set members,
         raft_term term = 0;
         int leader = only_leader(chaos, members, &term);
 
-        /* Send each new leader a client write, in case the no-op entry is
-         * turned off. A leader can commit older entries only together with an
-         * entry from its own term. */
+        /* A leader can commit older entries only together with an entry from
+         * its own term. The no-op entry normally serves that purpose, but it
+         * may be turned off. So send each new leader a client write. */
         if (leader >= 0 && term != written_term &&
             chaos_write_at(chaos, (size_t)leader, &last_index)) {
             written_term = term;
@@ -381,15 +381,16 @@ static void try_slow_disks(struct chaos *chaos, driver_server_set all)
     const int leader = chaos_leader(chaos, all);
     const driver_server_set others = leader < 0 ? 0 : all & ~(1u << leader);
 
-    /* An election on slow disks needs PreVote, which lets a candidate keep its
-     * term when it times out. Otherwise the candidate would start a new term
-     * before any vote arrived. The servers other than the leader must also form
-     * a quorum, because the leader is about to crash. */
+    /* This test slows the disks, crashes the leader, and expects a new leader.
+     * Skip the test if the surviving servers would not form a quorum.
+     *
+     * Also skip it if PreVote is off. A candidate would then time out and start
+     * a new term before the slow disks let any vote arrive. */
     if (!chaos->settings.options.pre_vote || chaos->profile.leases ||
         !chaos_is_quorum(chaos, others)) {
-        /* Runs that stress-test leader leases are excluded too. Some of their
-         * servers have election timeouts far shorter than the disk delays
-         * chosen below. */
+        /* A run that stress-tests leader leases cannot test elections on slow
+         * disks. Some of its servers have election timeouts far shorter than
+         * the disk delays chosen below. */
         return;
     }
     driver_mark(&chaos->driver, "the leader crashes while disks are slow");

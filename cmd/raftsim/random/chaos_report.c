@@ -77,9 +77,9 @@ unsigned chaos_count_missing(const struct chaos_totals *totals, FILE *out)
         const struct raft_rule_count *count = &totals->cluster.rules[i];
 
         if (i == LE_1) {
-            /* This rule is not expected to apply. It handles a follower whose
-             * disk lost acknowledged entries. Random runs never inject that
-             * fault, because Raft cannot guarantee safety after it. */
+            /* Do not report rule LE_1 as untested. LE_1 handles a follower
+             * whose disk lost acknowledged entries. Random runs never inject
+             * that fault, because Raft cannot guarantee safety after it. */
             continue;
         }
         missing += report_if_missing(count->taken, text->place, " taken", out);

@@ -90,10 +90,11 @@ void driver_disk_slow(struct driver *driver, size_t server_index,
 void driver_disk_fails(struct driver *driver, size_t server_index);
 void driver_persist(struct driver *driver, size_t server_index, size_t count);
 void driver_apply_immediate(struct driver *driver, size_t server_index);
-/* Lets the server fall behind in applying committed entries. Each input, such
- * as a message, then applies at most one batch (max_apply_entries). Each call
- * to driver_apply() applies one more batch. */
+/* Switches the server to manual apply mode, in which applying can lag behind
+ * committing. The server still applies committed entries after each input, such
+ * as a message, but at most one batch (max_apply_entries). */
 void driver_apply_manual(struct driver *driver, size_t server_index);
+/* Makes the server apply one more batch of committed entries. */
 void driver_apply(struct driver *driver, size_t server_index);
 
 /* Crashes the server. `torn` says which pending disk writes survive; if it is

@@ -87,10 +87,10 @@ static void write_shrunk(FILE *out, const struct shrink *shrink)
             shrink_property(shrink));
     shrink_write(shrink, out);
     if (cluster_plugin != NULL) {
-        /* Only the user's test program contains the state machine that failed.
-         * Replaying this file in raftsim or the web UI therefore shows no
-         * failure. So end the file with a `say` command that displays the error
-         * message. */
+        /* End the saved scenario with a `say` command that displays the error
+         * message. A replay in raftsim or the web UI would otherwise show no
+         * failure. Only the user's test program contains the state machine that
+         * failed. */
         fprintf(out,
                 "say When this scenario was recorded, the test of your state "
                 "machine reported: %s\n",

@@ -17,8 +17,8 @@ enum job_outcome {
     /* The run failed. The worker will now save a file that reproduces the
      * failure, and then report again. */
     JOB_FAILED,
-    /* Follows JOB_FAILED, once the worker has tried to save the scenario file.
-     * job_report.file describes the result. */
+    /* A worker's second report about a failed run, sent after trying to save
+     * the scenario file. job_report.file says whether the file was saved. */
     JOB_FAILURE_WRITTEN
 };
 
@@ -55,8 +55,9 @@ int jobs_start(struct jobs *jobs, const struct random_search *search);
  * and *report if a result arrived. Returns 0 on a timeout or signal, and -1 if
  * all workers have exited.
  *
- * A worker's crash is also returned as a result, with the outcome
- * JOB_FAILURE_WRITTEN and an empty report->file.path. */
+ * A worker's crash is also a result. Its outcome is JOB_FAILURE_WRITTEN, which
+ * ends every failed run. No file was saved, though, so report->file.path is
+ * empty. */
 int jobs_wait(struct jobs *jobs, int timeout_ms, struct job **job,
               struct job_report *report);
 

@@ -112,15 +112,18 @@ size_t history_completed_count(const struct history *history)
 
 /* ---- Functions that work out when a key held each value ------------------ */
 
-/* A zone is the time interval in which a key must have held one value. It is
- * computed from that value's operations: its write, and the reads that returned
- * it. The zone lies between the two times below, and either of them can come
- * first. */
+/* A zone is a time interval during which a key must have held `value`, for at
+ * least an instant. It is computed from the write of `value` and the reads that
+ * returned it.
+ *
+ * The interval runs from the smaller of first_end and last_begin to the larger.
+ * is_forward() explains the two cases. */
 struct zone {
     uint64_t value;
-    /* The time at which the first of the value's operations ended. */
+    /* The earliest time at which a client finished writing or reading
+     * `value`. */
     uint64_t first_end;
-    /* The time at which the last of the value's operations began. */
+    /* The latest time at which a client began writing or reading `value`. */
     uint64_t last_begin;
 };
 
@@ -205,14 +208,17 @@ static struct zone zone_of(const struct history_operation *write,
 
 /* ---- Conflicting zones --------------------------------------------------- */
 
-/* Returns true if the key must have held zone->value throughout the zone's time
- * interval (a "forward" zone). Otherwise the value's write and reads all
- * overlap, and could all take effect at any one instant of the interval. */
+/* A zone is a time interval in which clients saw a key hold one value. Returns
+ * true if the key must have held that value for the whole interval. Such a zone
+ * is called "forward". */
 static bool is_forward(const struct zone *zone)
 {
     /* Test whether one operation ended before another began. Suppose that a
      * write of x=1 ends at time 3, and a read of 1 begins at 8. No value is
-     * written twice, so x stayed 1 from 3 to 8. */
+     * written twice, so x stayed 1 from 3 to 8.
+     *
+     * If no operation ended before another began, they all overlap. They could
+     * then all take effect at any one instant of the overlap. */
     return zone->first_end < zone->last_begin;
 }
 
@@ -231,39 +237,42 @@ static int by_left(const void *left, const void *right)
     return compare(left_of(left), left_of(right));
 }
 
-/* Looks for two zones (time intervals) that contradict each other, such as "x
- * was 1 from time 3 to 8" and "x was 2 from time 5 to 9". Returns one of them
- * and stores the second in *other. Returns NULL if there is no such pair.
+/* Looks for two zones (time intervals) that need a key to hold two values at
+ * once. An example is "x was 1 from time 3 to 8" and "x was 2 from time 5 to
+ * 9".
  *
- * A key holds one value at a time. So two forward zones (see is_forward()) must
- * not overlap, and no zone may lie entirely inside a forward zone. */
+ * Returns one of the two and stores the second in *other. Returns NULL if there
+ * is no such pair. */
 static const struct zone *find_conflict(struct zone *zones, size_t count,
                                         const struct zone **other)
 {
-    /* The latest interval so far in which the key's value cannot have changed,
-     * because clients saw the same value at both ends. The loop looks for
-     * another value inside this interval. */
+    /* The loop visits time intervals in order of start time. `last` is the most
+     * recently visited one in which the key must have kept a single value
+     * throughout. */
     const struct zone *last = NULL;
 
+    /* A key holds one value at a time. In a "forward" zone, it keeps one value
+     * for the whole time interval. So two forward zones must not overlap, and
+     * no zone may lie entirely inside a forward zone. */
     qsort(zones, count, sizeof(*zones), by_left);
     for (size_t i = 0; i < count; i++) {
         const struct zone *zone = &zones[i];
-        /* The time at which the first write or read of zone->value ended. The
-         * key must have had that value by then. */
+        /* The key must have taken on zone->value by this time, because a client
+         * had already finished writing or reading that value. */
         const uint64_t reached =
             is_forward(zone) ? left_of(zone) : right_of(zone);
 
-        /* Suppose that `last` shows that x was 1 from time 3 to 8. The current
-         * interval starts no earlier than 3. If it needs x to be 2 before time
-         * 8, x would have two values at once. */
+        /* Check whether the key needs two values at once. Suppose that x had to
+         * stay 1 from time 3 to 8 (`last`). Then it cannot also have been 2 at
+         * some point between times 4 and 6 (`zone`). */
         if (last != NULL && reached < right_of(last)) {
             *other = last;
             return zone;
         }
         if (is_forward(zone)) {
-            /* This interval starts after `last` has ended, and the remaining
-             * intervals start later still. So none of them can overlap `last`,
-             * and we can forget it. */
+            /* From now on, check for conflicting values against this time
+             * interval only. The intervals are sorted by start time, and the
+             * earlier ones cannot conflict with any that remain. */
             last = zone;
         }
     }

@@ -22,13 +22,16 @@ struct random_search {
     const char *directory;
 };
 
-/* A large randomized test with all Raft features enabled also checks its own
+/* A randomized test with all Raft features enabled also checks its own
  * coverage. It fails if some kind of event, or some branch of a Raft rule,
- * never occurred. A test is large if it reaches both of these sizes. */
+ * never occurred. The check is skipped unless the test reaches both minimums
+ * below. */
 enum {
-    /* The number of runs, one for each seed. */
+    /* Coverage is checked only if the test has at least this many random runs
+     * (one per seed). */
     RANDOM_COVERAGE_MIN_RUNS = 1000,
-    /* The number of inputs, such as messages and ticks, in each run. */
+    /* Coverage is checked only if each run has at least this many inputs, such
+     * as messages and ticks. */
     RANDOM_COVERAGE_MIN_INPUTS = 2000
 };
 

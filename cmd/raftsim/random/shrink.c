@@ -139,9 +139,10 @@ static void remove_kinds(struct shrink *shrink, size_t words)
             first = shrink->omitted[k] ? k : first;
             count += shrink->omitted[k] ? 1 : 0;
         }
-        /* Try each kind of event once, when the loop reaches its first
-         * occurrence. Skip rare kinds, because a later pass tries removing each
-         * event individually. */
+        /* Try the scenario without the events that resemble event i, such as
+         * all ticks of S1. `first == i` ensures that each such group is tried
+         * only once. Small groups are left to a later pass, which removes
+         * events one by one. */
         if (first == i && count > 4) {
             (void)try_without_omitted(shrink);
         }
@@ -255,10 +256,10 @@ void shrink_write(const struct shrink *shrink, FILE *out)
     struct scenario_error error;
 
     for (size_t i = 0; i < shrink->best_count; i++) {
-        /* If a user's state machine is being tested, the saved file should show
-         * the writes that it received. Those writes are generated only while an
-         * event runs. So replay each event, with the writes printed to `out`
-         * (see machine_plugin.h). */
+        /* When testing a user's state machine, also save the client writes in
+         * the scenario file. The test generates those writes only while an
+         * event runs. So replay each event, and have its writes printed to
+         * `out` (see machine_plugin.h). */
         if (cluster_plugin != NULL) {
             cluster_plugin->scenario_out = out;
             (void)player_step(player, &error);

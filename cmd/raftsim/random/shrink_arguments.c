@@ -82,9 +82,10 @@ static bool *find_elections(const struct shrink *shrink)
     return started_election;
 }
 
-/* Replaces each `tick` command that starts an election with `timeout`, which
- * expires the election timer at once. The earlier ticks that ran down the timer
- * can then be deleted. */
+/* Makes a failing scenario easier to shorten. If a server's election timer
+ * expires during a `tick` command, replaces that command with `timeout`. A
+ * `timeout` expires the timer at once, so the ticks that led up to it can be
+ * deleted later. */
 void shrink_prepare(struct shrink *shrink)
 {
     const size_t count = shrink->best_count;
@@ -97,9 +98,9 @@ void shrink_prepare(struct shrink *shrink)
         }
     }
     if (!shrink_try(shrink)) {
-        /* We replaced every `tick` that starts an election with `timeout`, and
-         * the scenario no longer shows the bug. So replace those ticks one at a
-         * time, and keep each replacement that still shows the bug. */
+        /* Converting all the chosen `tick` commands to `timeout` at once hid
+         * the bug, so that attempt was discarded. Convert them one at a time
+         * instead, and keep each change that still shows the bug. */
         for (size_t i = count; i-- > 0 && shrink->best_count == count;) {
             if (started_election[i] && shrink->events_left > 0) {
                 convert_to_timeout(edit_candidate(shrink, i));

@@ -37,9 +37,9 @@ struct cluster_state_link {
 struct cluster_state {
     size_t event_count; /* the number of scenario events played so far */
     uint64_t time;      /* simulated time, in ticks */
-    /* Lets the UI show the latest client write. That write's result, or else
-     * its proposal, is recording->sim_events[client - 1]. 0 before the first
-     * write. */
+    /* Lets the UI find the latest client write: an index into
+     * recording->sim_events, plus 1. The event there is the write's result, or
+     * its proposal if there is no result yet. 0 before the first write. */
     size_t client;
     size_t server_count;
     struct server_state *servers;
@@ -74,8 +74,8 @@ void cluster_state_find_messages(struct recording *recording,
  * shares log entries with the previous copy, `before`, which may be NULL. */
 struct server_state cluster_state_capture_server(
     struct recording *recording, const struct server_state *before,
-    /* True promises that the log has only grown since the previous copy was
-     * made. The old entries then need not be compared. */
+    /* Pass true only if the server's log has not changed since `before` was
+     * captured, except by appending. That saves comparing the old entries. */
     bool log_only_appended, const struct cluster_server *server,
     /* If false, a stopped server is shown as "not started" instead of
      * "down". */

@@ -182,9 +182,9 @@ size_t narrate_event(struct recording *recording,
         arena_calloc(&recording->arena, 1, sizeof(*narration));
     const struct sim_event *sim_events = &recording->sim_events[event->first];
 
-    /* A client's write is recorded after its effects, such as a commit.
-     * Describe the writes before everything else, so that cause precedes
-     * effect. */
+    /* Describe client writes first, so that cause precedes effect. The
+     * simulator reports a write only after the server has handled it. By then
+     * it may already have reported an effect, such as a commit. */
     for (size_t i = 0; i < event->count; i++) {
         if (sim_events[i].what == SIM_PROPOSED) {
             narrate_sim_event(narration, &sim_events[i]);

@@ -121,9 +121,9 @@ static bool is_stuck(const struct cluster_state *now, size_t server_index)
 {
     const struct server_state *leader = &now->servers[server_index];
 
-    /* A voter can help to commit the last entry if it is reachable or already
-     * has that entry. The leader is stuck if these voters are not a
-     * majority. */
+    /* Count the voters that already have the leader's last entry, or that the
+     * leader can still reach. If they are not a majority, the leader cannot
+     * commit that entry. */
     return leader->role == SERVER_ROLE_LEADER && leader->new_voters == 0 &&
            leader->entry_count > leader->commit_index &&
            leader->last_term == leader->current_term &&

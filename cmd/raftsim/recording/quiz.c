@@ -29,9 +29,9 @@ static void add_answer(struct recording *recording, struct question *question,
     }
 }
 
-/* Adds plausible choices to a quiz question about one field of a server, such
- * as its vote. The choices are the values that this field now has on each
- * server. */
+/* Adds plausible choices to a quiz question, taken from the current state of
+ * all servers. For a question about S2's vote, for example, it offers the votes
+ * of S2, S3 and every other server. */
 static void add_values(struct recording *recording, struct question *question)
 {
     const size_t count =
@@ -53,9 +53,9 @@ static void add_values(struct recording *recording, struct question *question)
 static void add_numbers(struct recording *recording, struct question *question,
                         uint64_t right)
 {
-    /* Offer sometimes one and sometimes two numbers below the correct answer.
-     * The choices are shown sorted, so this keeps students from guessing the
-     * answer by its position. */
+    /* How many choices to offer that are smaller than the correct answer: one
+     * or two. The choices are shown sorted, so a fixed count would let students
+     * guess the answer by its position. */
     const uint64_t less = 1 + question->revealed_at % 2;
     /* Students are often off by one, so the first wrong choice to offer is the
      * correct answer plus 1. */
@@ -79,9 +79,9 @@ static void add_texts(struct recording *recording, struct question *question,
         {"read", "1", "pending", "refused"},
         {"key", "none", "1", "2"},
         {"log", "none", "1", "1,1"},
-        /* The default choices, for a question whose topic is not listed above,
-         * such as a server's vote. The empty string matches any topic, so it
-         * must come last. */
+        /* Questions on any other topic get these choices. For example, a
+         * question about a vote uses this row. The empty string matches every
+         * topic, so the row must come last. */
         {"", "none", "S1", "S2"}};
     size_t row = 0;
 
@@ -148,9 +148,9 @@ static void complete_question(struct recording *recording,
         strcpy(right, "none");
     }
     if (question->answer_count > 2) {
-        /* The choices so far are the servers' values from when the question was
-         * asked. Keep two, to leave room for the correct answer and one more
-         * choice. */
+        /* Some choices were collected earlier, when the question was asked. A
+         * question has at most four, so keep only two. That leaves room for the
+         * correct answer and another wrong one. */
         question->answer_count = 2;
     }
     const char *const field = strchr(what, '.') + 1;
@@ -167,7 +167,7 @@ static void complete_question(struct recording *recording,
           sizeof(question->answers[0]), compare_answers);
     /* Find the correct answer's position among the choices, counted from 1. */
     while (strcmp(question->answers[question->right++], right) != 0) {
-        /* The loop condition does the counting. */
+        /* Advance question->right until the correct answer is found. */
     }
     question->what = recording_strdup(recording, what);
     quiz_format_question(recording, question);

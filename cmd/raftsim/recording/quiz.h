@@ -66,9 +66,9 @@ void quiz_scan(struct recording *recording);
 void quiz_format_question(struct recording *recording,
                           struct question *question);
 
-/* Returns the keyboard key that selects choice number `answer` (from 0). The
- * keys are normally '1', '2' and so on. If every choice is a single digit, the
- * choice "7" has the key '7'. */
+/* Returns the keyboard key that selects question->answers[answer]. Normally '1'
+ * selects the first choice, '2' the second, and so on. But if all choices are
+ * single digits, such as 4, 5 and 6, each digit is its own key. */
 char quiz_answer_key(const struct question *question, size_t answer);
 
 /* Returns true if the scenario asks a question right after the given event. */

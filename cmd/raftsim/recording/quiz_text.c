@@ -56,8 +56,9 @@ static const struct {
     const char *field;
     const char *answer;
     const char *says;
-    /* The solution to show when this row's answer is the correct one. If NULL,
-     * the normal template from fields[] is used. */
+    /* The sentence that reveals the quiz solution if `answer` is correct, such
+     * as "@ has no snapshot." ("@" is the server). NULL selects the usual
+     * sentence from fields[]. */
     const char *solution_text;
 } answers[] = {
     {"role", "leader", "a leader", NULL},
@@ -103,8 +104,9 @@ static const char *fill_template(struct recording *recording, const char *text,
             /* Insert the server's name: "S1" in "S1.match[S2]". */
             fprintf(out, "%.*s", (int)strcspn(what, "."), what);
         } else if (*text == '#') {
-            /* Replace '#' with the follower or key that the question names,
-             * such as "S2" in "S1.match[S2]". */
+            /* A '#' in the sentence template stands for the text in brackets in
+             * `what`. That is a follower in "S1.match[S2]", or a key of the
+             * key-value store in "S1.key[x]". */
             const char *argument = strchr(what, '[') + 1;
 
             fprintf(out, "%.*s", (int)strlen(argument) - 1, argument);

@@ -172,8 +172,9 @@ static bool is_spontaneous(const struct sim_event *step)
         const enum raft_rule rule = step->rules[i].rule;
 
         if (rule == ALL_2) {
-            /* The server evaluated rule ALL_2 (compare the terms). Only an
-             * incoming message causes that. */
+            /* The server was reacting to a message, not to a timeout or a
+             * client request. Only an incoming message makes it evaluate rule
+             * ALL_2 (compare the terms). */
             return false;
         }
         if (step->rules[i].taken &&
@@ -322,14 +323,17 @@ static bool concerns_latest_write(struct recording *recording,
             : NULL;
 
     if (event != NULL && event->verb == SCENARIO_PUT) {
-        /* Keep a copy of the `put` command, because the loop below compares
-         * pointers to its arguments. scenario_extend() may overwrite the
-         * original with a newly parsed version. */
+        /* Remember the latest `put` command, to recognize the results of its
+         * writes later. Copy the struct, because adding text to the scenario
+         * (scenario_extend()) can parse the command again and overwrite the
+         * original. */
         recording->put = *event;
     }
     for (size_t i = 0;
          sim_event->what == SIM_CLIENT_RESULT && i < recording->put.word_count;
          i++) {
+        /* A write's result points to the argument of `put` that requested the
+         * write. So compare addresses, not text. */
         if (recording->put.words[i] == sim_event->answer->asked) {
             return true;
         }
@@ -460,13 +464,13 @@ void recording_advance(struct recording *recording, uint64_t ticks)
             &recording->scenario->events[recording->played - 1];
 
         while (line->begin != last->event->begin) {
-            /* The `run` command that we are extending may be followed by
-             * commentary or headings. Step back over them. */
+            /* Search backward through the scenario for its last `run` command,
+             * skipping any commentary or headings after it. */
             line--;
         }
-        /* Refresh our pointer to the `run` command that we are extending.
-         * Adding text to a scenario can move its parsed commands to a new
-         * array. */
+        /* Our saved pointer to the scenario's last `run` command may be stale,
+         * so replace it. The array of commands can move whenever text is added
+         * to the scenario. */
         last->event = line;
         recording->result =
             player_extend_run(recording->player, ticks, &recording->error);

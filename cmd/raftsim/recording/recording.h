@@ -99,8 +99,9 @@ struct recording {
     size_t sim_event_capacity;
     size_t message_capacity;
     size_t leader_change_capacity;
-    /* Locates the latest client write. That write's result, or else its
-     * proposal, is sim_events[client - 1]. 0 before the first write. */
+    /* Locates the latest client write: an index into sim_events, plus 1. The
+     * event there is the write's result, or its proposal if there is no result
+     * yet. 0 before the first write. */
     size_t client;
     /* The most recent scenario line that sent client writes. */
     struct scenario_event put;

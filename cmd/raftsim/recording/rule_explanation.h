@@ -16,8 +16,9 @@ bool rule_is_worth_showing(const struct raft_rule_event *event);
  * would be noise. An example is choosing a random election timeout. */
 bool rule_is_routine(enum raft_rule rule);
 
-/* Returns a sentence that explains a server's decision on one Raft rule, such
- * as "rejected: S4 has no entry 2." The recording owns the string.
+/* Returns a sentence that explains why a Raft rule did or did not apply when a
+ * server handled an input. An example is "rejected: S4 has no entry 2." The
+ * recording owns the string.
  *
  * Returns NULL if the rule's description in raft/rules.h is enough. */
 const char *rule_explanation_text(struct recording *recording,

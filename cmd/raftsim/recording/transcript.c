@@ -123,8 +123,10 @@ static size_t print_wrapped(FILE *out, size_t column, const char *text)
 }
 
 /* Returns all servers that evaluated the Raft rule in rules[i] with the same
- * outcome. If that rule and outcome also occur before index i, returns the
- * empty set, so that they are printed only once. */
+ * outcome.
+ *
+ * Returns the empty set if an earlier element of rules[] has the same rule and
+ * outcome. That keeps the caller from printing the rule twice. */
 static server_set servers_of(const struct event_summary *event_summary,
                              size_t i)
 {

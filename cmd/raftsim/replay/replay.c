@@ -62,18 +62,19 @@ static size_t choose_next_server(const struct replay *replay,
     for (size_t s = 0; s < replay->server_count; s++) {
         uint64_t us = next[s].time_us + next[s].clock_lag_us;
 
-        /* A message must be sent before it is received. The earliest timestamp
-         * is replayed first, so give an arrival a huge timestamp until its
-         * message has been sent. */
+        /* If this event receives a message that has not been sent yet in the
+         * replay, postpone the event. Setting the top bit of its timestamp
+         * sorts it after the events that are ready. */
         for (size_t from = 0; from < replay->server_count; from++) {
             us |= replay->servers[from].id == next[s].from &&
                           next[from].time_us <= next[s].sent_us
                       ? WAITS_FOR_SENDER
                       : 0;
         }
-        /* A postponed arrival is chosen only if nothing else is left. That can
-         * happen if a clock was set back, so that every server seems to wait
-         * for a message from another. */
+        /* Pick the earliest event to replay next. An event that waits for its
+         * message to be sent is picked only if every remaining server waits.
+         * That can happen if a clock was set back, because waiting is inferred
+         * from timestamps. */
         if (next[s].time_us != NEVER && us < *time_us) {
             first = s;
             *time_us = us;
@@ -101,15 +102,17 @@ static void merge_traces(struct replay *replay)
         if (time_us == NEVER) {
             return;
         }
-        /* If the event was postponed, restore its real timestamp. */
+        /* WAITS_FOR_SENDER is a flag bit that serves only to order the events.
+         * Clear it to get the plain timestamp. */
         time_us &= ~WAITS_FOR_SENDER;
         /* The servers' clocks differ, so this event's timestamp can be earlier
          * than the previous event's. Never let the replay's time go
          * backward. */
         now_us = time_us > now_us ? time_us : now_us;
-        /* Estimate how far this server's clock is behind. If the replay has
-         * reached time 10 but the server stamped this event 7, add 3 to its
-         * next timestamp. */
+        /* Estimate how far this server's clock is behind the others. Suppose
+         * that it stamped this event 7, but the event follows one that another
+         * server stamped 10. Then assume a lag of 3 when ordering this server's
+         * later events. */
         next[s].clock_lag_us = now_us - next[s].time_us;
         (void)traced_server_next(t);
         replay->order = sim_grow(replay->order, ++replay->position, &capacity,

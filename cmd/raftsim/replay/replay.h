@@ -26,9 +26,9 @@ struct trace_position {
     size_t part;
     size_t offset; /* The byte offset of the next record in its trace file. */
     size_t block_count;
-    /* A checkpoint's serialized Raft state, as a list of block ids in
-     * traced_server.images. The state is cut into blocks so that checkpoints
-     * can share the equal ones. */
+    /* A checkpoint's serialized Raft state is cut into blocks, so that
+     * checkpoints can share identical blocks. This array lists the ids of the
+     * blocks. Their bytes are stored in traced_server.images. */
     uint32_t *blocks;
 };
 
@@ -41,9 +41,9 @@ struct traced_server {
     struct raft *core;
     /* If false, the server is down, and `core` holds its last state. */
     bool running;
-    /* True if the last replayed event passed an input, such as a message or a
-     * tick, to the Raft code. If so, `record.in` is the input and `out` is the
-     * output. */
+    /* True if the last replayed event called raft_step(), for example with a
+     * message or a tick. The fields below then hold that call's input
+     * (record.in) and output (`out`). */
     bool stepped;
     struct raft_effects out;
     /* The last record read from the trace. A record holds either one input to
@@ -118,8 +118,9 @@ struct replay {
     /* The merged sequence of all servers' events. The first event is
      * order[1]. */
     struct replay_step *order;
-    /* passed[i] is the number of events of servers[i] up to and including the
-     * current position. */
+    /* The replay has played the first `position` events of the merged sequence
+     * of all servers. passed[i] counts how many of those happened on
+     * servers[i]. */
     size_t passed[REPLAY_MAX_SERVERS];
     /* An error message that says where the replay first differed from the
      * recorded run, or "" if it has not. */

@@ -167,8 +167,9 @@ static void step(struct traced_server *t)
     }
     (void)raft_step(t->core, &t->record.in, &t->out);
     if (trace_state_checksum(t->core) != t->record.state) {
-        /* The replay has diverged from the recorded run. Treat the server as
-         * down until the trace provides another full copy of its state. */
+        /* The replay has diverged from the recorded run, so treat the server as
+         * down. Each trace file begins with a full copy of the server's state,
+         * so the replay can resume at the next file. */
         t->running = false;
         if (t->difference[0] == '\0') {
             snprintf(t->difference, REPLAY_ERROR_BYTES,

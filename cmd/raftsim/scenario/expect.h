@@ -62,14 +62,13 @@ struct expect_condition {
 bool expect_parse(const char *word, size_t server_count,
                   struct expect_condition *condition, const char **problem);
 
-/* Looks up the value that a condition tests on one server. For the condition
- * S1.commit=2, that is the server's commitIndex. Writes the value to `actual`
- * as text. Returns false if there is no value, as on a server that is down.
- *
- * `last_read` is the result of the server's latest client read. Only conditions
- * such as S1.read=5 use it. */
+/* Writes to `actual`, as text, the server's current value of the field that
+ * `condition` tests. For S1.commit=2, that is the server's commitIndex. Returns
+ * false if there is no value, as on a server that is down. */
 bool expect_actual(const struct cluster *cluster, size_t server_index,
                    const struct expect_condition *condition,
+                   /* The result of the server's latest client read. Used only
+                    * for conditions such as S1.read=5. */
                    const char *last_read, char *actual, size_t actual_bytes);
 
 /* Returns true if `actual`, a value from expect_actual(), satisfies the

@@ -145,8 +145,10 @@ static void exchange_heartbeats(struct player *player,
     }
 }
 
-/* Drops messages in flight, to steer an election. With `votes_only`, drops just
- * the candidate's vote messages, so that it cannot win in too early a term.
+/* Drops messages in flight, so that an election goes as the scenario asks.
+ *
+ * With `votes_only`, drops just the vote messages that the candidate has sent.
+ * That keeps it from winning before the term that the scenario requested.
  *
  * Otherwise drops all messages between the candidate and the servers outside
  * election->voters. */
@@ -215,9 +217,9 @@ static enum player_result campaign(struct player *player,
         }
         if (!player->settings.options.pre_vote &&
             player_term(player, election->server_index) < election->term) {
-            /* The scenario wants the candidate to become leader in a later
-             * term. Make this election fail, so that the next timeout raises
-             * the term. */
+            /* The candidate's term is still below the one in which the scenario
+             * wants it to win. Make this election fail, so that the next
+             * timeout raises the term. */
             drop_messages(player, election, true);
             continue;
         }
