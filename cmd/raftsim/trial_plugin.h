@@ -16,8 +16,10 @@
  * The plugin is statically allocated, and `trial` must stay valid while it is
  * in use.
  *
- * The caller must still set the plugin's fields `fails_precheck`, `verdict` and
- * `program` (see machine_plugin.h). */
+ * The caller must fill in three more fields (see machine_plugin.h):
+ * - fails_precheck: a function that looks for basic mistakes before testing
+ * - verdict: the message to print if no test fails
+ * - program: the program's name */
 struct machine_plugin *trial_plugin_init(const struct trial *trial);
 
 struct trial_hashes {
@@ -28,11 +30,12 @@ struct trial_hashes {
 };
 
 /* Applies a fixed series of writes to the user's state machine, without a
- * cluster. Returns hashes of its answers and of its final snapshot.
- * `last_write` is the timestamp of the newest write.
+ * cluster. Returns hashes of its answers and of its final snapshot. The writes
+ * get made-up timestamps, the newest of which is `last_write`.
  *
- * To detect use of the real clock, call this before and after the time
- * `last_write`, and compare the hashes.
+ * This can expose a state machine that reads the real clock to expire data.
+ * Choose a `last_write` in the near future. Call this once now, and again after
+ * that time. If data has expired in between, the hashes differ.
  *
  * Make each call in a new child process, because it leaks memory and leaves the
  * time zone set to UTC. */

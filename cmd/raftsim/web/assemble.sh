@@ -50,8 +50,9 @@ hash_of() {
         }')" | base64
 }
 
-# The page's Content Security Policy. It allows connections to any http: address. If the
-# raftd that served the page dies, live.js needs that to find another cluster member.
+# The page's Content Security Policy. It lets the page connect to any http: address.
+# When the Raft server that hosts the page dies, the page must contact the other servers
+# to find a new host (see live.js).
 policy="default-src 'none'; base-uri 'none'; form-action 'none'; \
 connect-src 'self' http:; img-src data:; style-src 'sha256-$(hash_of style)'; \
 script-src 'wasm-unsafe-eval' 'sha256-$(hash_of script)'"

@@ -39,9 +39,10 @@ function linkText(link) {
   return `from ${serversText(from)} to ${serversText(to)}`;
 }
 
-// Describes in English which messages a `deliver`, `drop` or `dup` command acts on. Given a single
-// link, `deliver S1>S2` takes one message, whereas `drop S1>S2` takes them all. `takesOne` is true
-// in the first case.
+// Describes in English which messages a `deliver`, `drop` or `dup` command acts on.
+//
+// Pass true as `takesOne` for `deliver` and `dup`: given a single link such as S1>S2, they act on
+// just one message. Pass false for `drop`, which acts on every message on that link.
 function messagesText([link, ...options], takesOne) {
   const name = MESSAGE_NAMES[options.find((word) => Object.hasOwn(MESSAGE_NAMES, word))] || 'message';
   const count = options.find((word) => /^\d+$/.test(word));

@@ -79,8 +79,9 @@ class Simulator {
   }
 
   // Simulates one more tick, and returns the new cluster state. The loaded scenario must end with a
-  // command like `run 10 delay=2`. `text` must be the same scenario with one more tick: `run 11
-  // delay=2`.
+  // command like `run 10 delay=2`, which then becomes `run 11 delay=2`.
+  //
+  // `text` must be the scenario's text after that change. It is only remembered, not simulated.
   goOn(text) {
     // Remember which scenario is loaded, so that play() does not simulate it again.
     this.text = text;

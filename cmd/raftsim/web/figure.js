@@ -1,8 +1,8 @@
-// figure.js - the web UI's "Figure 2" tab, which lists the rules of Raft. Each rule links to its
-// source code, to a scenario that demonstrates it, and to a student exercise.
+/* figure.js - the web UI's "Figure 2" tab, which lists the rules of Raft. Each rule links to its
+ * source code, to a scenario that demonstrates it, and to a student exercise. */
 
-// Maps each Raft rule's name to its details. For example, "Fig2:AE.3" names step 3 of AppendEntries
-// in Figure 2.
+// The table `rules` holds each Raft rule's details, keyed by the rule's name. For example,
+// "Fig2:AE.3" names step 3 of AppendEntries in Figure 2.
 const rules = new Map();
 
 const countLines = (text) => text.split('\n').length - 1;
@@ -27,8 +27,9 @@ function functionsOf(file) {
 function sitesOf(place, functions) {
   const isProperty = place.startsWith('Fig3');
   const tag = isProperty ? place : place.replace(/.*:/, '').replace('.', '_').toUpperCase();
-  // The C code marks each rule with a call such as `rule(out, AE_3)`. Search for that call. For a
-  // safety property, search for its name, even in comments.
+  // Build a pattern that finds the relevant lines of C code. A rule is marked by a call such as
+  // `rule(out, AE_3)`. A safety property is marked by its name, such as "Fig3:LM", in code or in a
+  // comment.
   const statement = isProperty ? place : `\\brule(?:_if)?\\(\\s*out,\\s*${tag}\\b[^;{:]*[;{:]`;
   const pattern = new RegExp(`(^ {4}.*${statement}.*\\n)`, 'm');
   return functions.filter(({text}) => text.includes(tag)).map(({begins, text, ...site}) => {
@@ -48,13 +49,14 @@ function labOf(sites) {
     sites.some(({path, name}) => new RegExp(`^- ${path}:.* ${name}\\(`, 'm').test(lab))));
 }
 
-// Parses one item of rules.txt, which says where to see a Raft rule in action, and returns that
-// rule. An item RULE=SCENARIO/N points to the Nth event of SCENARIO in which RULE fires. N defaults
-// to 1.
+// Parses one item of rules.txt, and returns an object that describes a Raft rule.
+//
+// An item has the form RULE=SCENARIO/N. It means that the rule is demonstrated by the Nth event of
+// SCENARIO in which the rule fires. N defaults to 1.
 function readRule(word, says, functions) {
   const [name, story, nth = 1] = word.split(/[=/]/);
-  // A "-" after the rule's name selects events in which the rule was tested but did not fire. For
-  // the rule that grants a vote, that means a refused vote.
+  // In rules.txt, a rule's name may end in "-", as in "Fig2:RV.2-". The demonstration is then an
+  // event in which the rule was tested but did not fire, such as a refused vote.
   const place = name.replace('-', ''), sites = sitesOf(place, functions);
   const [, text] = says.get(place), tag = place.replace(/.*:/, '').replace('.', '_').toUpperCase();
   const rule = {place, tag, story, nth, isTaken: place === name, says: text, sites, lab: labOf(sites),

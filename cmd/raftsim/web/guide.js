@@ -1,7 +1,8 @@
-// guide.js - the introductory tutorial. It is a list of goals, such as electing a leader, that the
-// user may reach in any way.
+/* guide.js - the introductory tutorial. It is a list of goals, such as electing a leader, that the
+ * user may reach in any way. */
 
-// What the tutorial remembers in order to check the user's progress, such as which leader crashed.
+// The object `seen` remembers facts that the tutorial needs to check the user's progress, such as
+// which leader crashed.
 const seen = {};
 const leaders = () => view.servers.filter(({role}) => role === 'leader');
 

@@ -61,8 +61,9 @@ const byHand = {
   l: [() => 'Advance 10 ticks', () => 'run 10'],
 };
 
-// `tool` is the shortcut key of the selected tool. `last` is the id of the server that
-// the user last acted on.
+// The user picks a tool, such as "Crash", and then clicks a server to apply it. `tool` identifies
+// the chosen tool by its keyboard shortcut. `last` is the id of the server that the user last acted
+// on.
 const hand = {tool: 'c', last: 1};
 
 function touch(id, key = hand.tool) {
@@ -70,9 +71,10 @@ function touch(id, key = hand.tool) {
   happen(tools[key][2](id));
 }
 
-// Handles a click on a message in flight. Normally messages travel by themselves, so a click drops
-// one. If they wait for the user instead, a click delivers one. `isLost` (Shift-click or Delete)
-// always drops it.
+// Handles a click on a message in flight. In a scenario that delivers messages automatically, the
+// click drops the message. In a scenario with manual delivery, the click delivers it.
+//
+// `isLost` forces a drop in both cases. It is true for Shift-click and for the Delete key.
 const hit = ({words}, isLost) => happen(`${isLost || delayHere() ? 'drop' : 'deliver'} ${words}`);
 
 const buttons = (list) => Object.entries(list).map(([key, [name, line]]) =>

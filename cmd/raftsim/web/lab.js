@@ -30,7 +30,12 @@ const lab = {
   // What earlier polls showed, for checking Raft's safety properties (Figure 3).
   seen: {leaders: {}, looks: 0, applied: {}, broken: {}, says: {}},
   // The user's progress in the tutorial. done[title] is truthy once the goal with that title is
-  // reached. The fields `written`, `slow` and `stuck` record how the user's writes ended.
+  // reached.
+  //
+  // Some goals depend on how a write ended. For those, write() adds three more fields:
+  // - `written`: the last committed write, and the number of crashes since then
+  // - `slow`: true once a server with a slow disk has committed a write
+  // - `stuck`: true once a write has failed while a majority was down or paused
   done: {},
   tool: 'x',
   // The value that the page last wrote to the key x. Each write increments it.
@@ -80,12 +85,14 @@ const newestLeader = () => leadersOf(lab.servers)[0];
 
 /* ---- Server failover ----------------------------------------------------- */
 
-// Returns this page's URL on the member at address `http`, for use when the server that hosts the
-// page dies. With --lab, the URL carries the page's state. (window.name cannot carry it, because
-// browsers clear that when the site changes.)
+// Returns the URL of this page on another cluster member, for use when the page's own server dies.
+// `http` is that member's host and port.
 function addressAt(http) {
   const all = {...lab, isOpen: undefined, film: undefined, past: undefined, events: [...lab.events].slice(-MAX_EVENTS_SHOWN),
     servers: lab.servers.map((server) => ({...server, events: []}))};
+  // With fault injection enabled (`raftd --lab`), the URL carries the page's state, such as the
+  // tutorial progress. Passing the state in window.name would not work, because browsers clear that
+  // property when the site changes.
   const hash = `${location.hash.split('&')[0] || '#'}&live&${encodeURIComponent(JSON.stringify(all))}`;
   return `http://${http}/${lab.isOpen ? hash : location.hash}`;
 }
@@ -98,9 +105,11 @@ if (brought) history.replaceState(null, '', location.hash.split('&').slice(0, 2)
 function recall(members) {
   try {
     const {events, client, ...all} = JSON.parse(decodeURIComponent(brought));
-    // Another website could forge a link whose saved state makes this page write to the cluster. So
-    // accept the state only if it contains a member's id. Ids are random, so an outsider cannot
-    // guess one.
+    // The state in the URL can switch on the "Write continuously" button. So another website could
+    // forge a link that makes this page write to the cluster.
+    //
+    // To prevent that, require the state to contain a member's Raft server id. Unlike the labels S1
+    // and S2, these ids are random, so an outsider cannot guess one.
     if (members.some(({id}) => id === all.servers[0].key)) {
       Object.assign(lab, all, {events: new Map(events), client: client && setTimeout(goOnWriting)});
     }
@@ -121,8 +130,8 @@ const newestFirst = () => [...lab.events.values()].reverse().sort(([a], [b]) => 
 function missedState() {
   const timeOf = (server, what) => (server?.events.findLast(([, said]) => said.includes(what))?.[0] || 0) / 1000;
   const won = timeOf(newestLeader(), ' leads term '), goneAt = (server) => timeOf(server, ' steps down');
-  // Find an old leader that stepped down only after the new leader was elected. A server without
-  // `peers` is no longer a leader.
+  // Find an old leader that stepped down only after the new leader was elected. Only a leader
+  // reports `peers`, its followers' progress, so skip any server that still has that field.
   const late = lab.servers.find((server) => won && !server.peers && goneAt(server) > won);
   if (!late || lab.film.some(([time, servers]) => time > won && leadersOf(servers).length > 1)) return [];
   const old = lab.film.map(([, servers]) => servers.find(({key, peers}) => key === late.key && peers)).findLast(Boolean);
@@ -162,9 +171,10 @@ const areSame = (a, b) => a && b && a[0] === b[0] && a[2] === b[2];
 function checkFigure3(servers, before) {
   const {leaders, applied, broken} = lab.seen, leader = newestLeader();
   const check = (name, holds, problem) => { if (!holds) broken[name] ??= problem; };
-  // Check Leader Completeness: look for an applied entry that the leader lacks. applied[index][3]
-  // is the term of the first server that we saw apply the entry. A leader of an earlier term may
-  // lack the entry.
+  // Check Leader Completeness: look for an applied entry that the leader lacks.
+  //
+  // Suppose that we first saw an entry applied by a server in term 5. An outdated leader of term 4
+  // need not have that entry, so we skip it. applied[index][3] holds the 5.
   const missing = leader && Object.keys(applied).find((index) => index >= startOf(leader) && applied[index][3] <= leader.term &&
     !areSame(applied[index], entryAt(leader, index)));
   check('complete', !missing || missing !== lab.seen.missing, `${leader?.name} leads term ${leader?.term} but lacks committed entry ${missing}`);
@@ -270,8 +280,8 @@ async function write({key, name, disk_ms}) {
   else if (status === 307 || type === 'opaqueredirect') lab.said = `${name} is not the leader, so it redirects the client to the leader.`;
   else if (status === 503) lab.said = `${name} rejected x=${value}, so the write did not take effect.`;
   else lab.said = `${name} did not confirm the write: x=${value} may be committed later, or never.`;
-  // One tutorial goal is to commit a write, crash three servers, and find the write still there.
-  // Remember this write, and start counting crashes.
+  // Record this write for the tutorial goal "Keep a committed write through three crashes". The
+  // goal counts only the crashes that follow the write, so the counter starts at 0.
   if (ok) lab.done.written = {says: `x=${value}`, crashes: 0};
   lab.done.slow ||= ok && disk_ms > 0;
   lab.done.stuck ||= !ok && lab.servers.filter(isStopped).length > lab.servers.length / 2;
@@ -357,12 +367,12 @@ function drawLabGoals(done) {
 // Converts a real server's log entry to the simulator's syntax. For example, a write of x=5 in term
 // 2 becomes "2:x=5".
 function wordOf([term, mark, command]) {
-  // A simulated log can hold only writes of the form KEY=VALUE. Append "=" to any other
-  // command, such as "delete x", so that its text still appears in the log.
+  // The user can copy a real cluster's logs into the simulator, whose logs hold only KEY=VALUE
+  // writes. Append "=" to any other command, such as "delete x", so that its text still appears.
   const pair = command.includes('=') ? command : `${command}=`;
-  // raftd abbreviates a long value, and appends a note such as "... (900 bytes)". The simulator
-  // also limits a value's length, and would cut off that note. Remove 20 more characters to make
-  // room for it.
+  // raftd reports a long value as its beginning plus a note, such as "... (900 bytes)". Remove the
+  // 20 characters before that note. Otherwise the simulator would shorten the text again, and cut
+  // off the note.
   const says = {n: 'no-op', c: 'members'}[mark] || (command && pair.replace(/(?:\\x..|[^\\]){20}(?=\.\.\. \(\d+ bytes\)$)/, '')
     .replace(/[ ,;]/g, (c) => `\\x${c.charCodeAt(0).toString(16)}`));
   return says ? `${term}:${says}` : term;
@@ -397,8 +407,10 @@ const drawButtons = (list) => list.map(([key, name, act, pressed]) => element('b
   renderLab();
 }}, name));
 
-// The user may click a server while viewing an earlier moment. Given that server's display number,
-// returns its present state. If it has since left the cluster, returns the state on display.
+// Returns the present state of a server that the user clicked, even if the page is showing the
+// past. `id` is the server's position in the drawing, counted from 1.
+//
+// If the server has since left the cluster, returns its state as drawn.
 function serverNow(id) {
   const shown = shownServers()[id - 1];
   return lab.servers.find(({key}) => key === shown.key) || shown;

@@ -46,7 +46,8 @@ function readLesson() {
     } else if (paragraphs.at(-1)?.at === at) {
       paragraphs.at(-1).text += ` ${text}`;
     } else {
-      // Start a new caption, to be shown at command number `at` of the scenario.
+      // This `say` line starts a new caption. The caption appears when playback reaches position
+      // `at` in the lesson's script.
       paragraphs.push({at, text, pauses: followsMark});
       followsMark = false;
     }
@@ -66,19 +67,25 @@ function eventsOfStep() {
   return Array.from({length: view.position - previous}, (_, i) => simulator.look(previous + 1 + i));
 }
 
-// Returns the messages to animate: those that the current event sent or delivered. If a lesson
-// shows several events as one step, returns the messages of all those events.
+// Returns the message traffic to animate for the current playback step (see put_ways() in
+// web_view.c for the format). A step is normally one scenario command. In a lesson, it covers all
+// commands since the previous caption.
 const waysHere = () => (lessonHere() ? eventsOfStep().flatMap(({ways}) => ways) : view.ways);
 
-// A lesson is a scenario that turns off one Raft rule, and ends by showing the harm, such as a lost
-// write. Returns true if that harm is on display. Always false for a redundant rule.
+// Returns true if the page is showing the harm done by disabling a Raft rule, such as a lost write.
+// A lesson that runs without its rule shows this harm at its end.
+//
+// The exception is a rule of the kind 'Redundant'. Other rules keep Raft correct without it, so
+// there is no harm to show.
 function showsDamage() {
   const lesson = lessonHere();
   return Boolean(lesson) && !lesson.hasRule && lesson.kind !== 'Redundant' && isAtEnd();
 }
 
-// Returns the client's latest request, for ring.js to draw. A read is marked as stale if it is on
-// display while a lesson shows the harm of disabling a Raft rule.
+// Returns the client's latest request, for ring.js to draw.
+//
+// Some lessons disable a Raft rule and end with a stale read. We do not check the value that was
+// read: any read shown at a lesson's harmful ending is labelled as stale.
 const clientHere = () => view.client && {...view.client, isStale: view.client.isRead && showsDamage()};
 
 // Finds committed entries that the newest leader lacks, as can happen in a lesson that disables a
@@ -99,8 +106,10 @@ function lostEntries() {
     (mark !== 's' && committed.has(`${i + 1}:${term}`) && !leaderHas(i + 1, term) ? [{id, index: i + 1}] : [])));
 }
 
-// With a Raft rule disabled, a leader can lack committed entries, which the page frames in red.
-// Returns the legend for those red frames, or '' if the list of such `entries` is empty.
+// With a Raft rule disabled, the leader can lack committed entries that other servers still have.
+// The page frames those servers' copies in red.
+//
+// Returns the legend for the red frames, or '' if `entries`, the list of framed copies, is empty.
 function lostEntriesNote(entries) {
   if (entries.length === 0) return '';
   const note = `Red frame: the entry was marked as committed, but leader S${leaderHere().id} lacks it.`;
@@ -162,9 +171,10 @@ function labelOf(step) {
   return showsDamage() ? 'Damage: ' : 'Outcome: ';
 }
 
-// Returns the lesson's caption for the current event, and the Raft rules evaluated since the
-// previous caption, in the form of `news` in play.js. Returns undefined outside a lesson, or if the
-// event has no caption.
+// Returns the narration for a lesson's current step, or undefined if no lesson caption applies.
+//
+// In the result, `now` is the caption, and `rules` lists the Raft rules evaluated since the
+// previous caption. The two empty fields clear the page's other narration (see `news` in play.js).
 function lessonNews() {
   const step = lessonStepAt(view.position);
   if (!step) return undefined;

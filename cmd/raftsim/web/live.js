@@ -34,9 +34,9 @@ function noteChanges({leader, term, members, snapshot}) {
   note('members', `The members are ${[...names.values()].join(', ')}.`);
   for (const {id, up} of members) {
     const heard = `${names.get(id)} is reachable again.`;
-    // note() adds a sentence to the event list only if it differs from the last one about that
-    // member. Pretend that we have already said "reachable again" about a new member, so that this
-    // is not listed.
+    // The event list should report only changes in a member's reachability. When we first see a
+    // member, record it as already reachable. Otherwise every healthy member would be announced as
+    // "reachable again" on the first poll.
     live.known[id] ??= heard;
     note(id, up === false ? `${names.get(id)} is unreachable.` : heard);
   }
@@ -59,8 +59,9 @@ async function findAnother() {
   const others = (live.cluster ? live.cluster.members : []).map(({http}) => http)
     .filter((http) => http && http !== location.host);
   try {
-    // Find a running member from which the browser can reload this page. In no-cors mode we cannot
-    // read the responses, but any response shows that its server is up.
+    // The server that hosts this page has stopped responding, so find another member to load it
+    // from. In no-cors mode we cannot read the responses, but any response shows that its server is
+    // up.
     const another = await Promise.any(others.map((http) =>
       fetch(`http://${http}/livez`, {mode: 'no-cors', signal: AbortSignal.timeout(1000)}).then(() => http)));
     if (!byId('live').hidden) location.replace(addressAt(another));
@@ -128,8 +129,8 @@ function commandsFor(chosen, servers) {
   // Running `make cluster` starts local servers named node1 to node9. Returns true for such a name,
   // because we then know where the server's pid file and data are.
   const isOurs = ({name}) => /^node[1-9]$/.test(name);
-  // Suggest commands that stop the server only if it is up. Omit them if fault injection is enabled
-  // (`raftd --lab`), because the user can then crash a server by clicking it.
+  // True if we should suggest shell commands for stopping this server. A server that is down needs
+  // none. Nor does a server run with `raftd --lab`, which the user can crash by clicking it.
   const isUp = chosen.role !== 'unheard' && !lab.isOpen;
   const transfer = chosen.role === 'leader' ? ' (it transfers leadership first)' : '';
   const dead = lab.isOpen ? lab.servers.filter(({role}) => role === 'down')
@@ -194,8 +195,8 @@ async function openPart(name) {
   }
   if (name !== 'play' && simulator) pause();
   if (part !== 'embed') part = name === 'play' ? '' : name;
-  // Put the selected tab in the URL. Skip this on the simulator's first use, because
-  // startPlayground() schedules its own URL update.
+  // Put the selected tab in the URL. If we have just started the simulator, there is no need:
+  // starting it schedules a URL update, which will include the tab.
   if (simulator && !isNew) showLink();
 }
 

@@ -68,11 +68,12 @@ function referenceServers(servers) {
 // '' if there has been no membership change.
 function configNameOf({config, voters}, servers) {
   if (config || !voters) return config;
-  // The simulator fills in `config` only once some server has used C_old,new. With a Raft rule
-  // disabled, that may not happen. A C_old,new log entry lists the voters of C_new, so compare this
-  // server's voters with those.
+  // The simulator normally supplies the name, in `config`, but only after some server has used
+  // C_old,new. With a Raft rule disabled, a log can hold a C_old,new entry that no server has used.
+  // Look for such an entry, and work out the name from it.
   const joint = servers.flatMap(({log}) => log.slice(-LATEST)).find((entry) => entry[3]?.newVoters);
   if (!joint) return '';
+  // A C_old,new entry lists the voters of C_new. A server with exactly those voters uses C_new.
   return voters === joint[3].newVoters ? 'C_new' : 'C_old';
 }
 
@@ -97,9 +98,10 @@ function membershipOf(server, servers) {
   };
 }
 
-// Returns a candidate's or leader's progress towards a majority. `set` holds the servers that voted
-// for the candidate, or that stored the leader's last entry. `what` is a label for display. Returns
-// undefined if there is nothing to count.
+// Returns a candidate's or leader's progress towards a majority, or undefined if there is nothing
+// to count. The result has two fields:
+// - `set`: the servers that voted for the candidate, or that stored the leader's last entry
+// - `what`: a label for display
 function tallyOf({role, votes, peers, log}) {
   if (role === 'candidate') return {what: 'Vote granted', set: votes};
   if (role !== 'leader' || log.length === 0) return undefined;
@@ -112,9 +114,9 @@ function tallyOf({role, votes, peers, log}) {
 function majoritiesOf(servers) {
   return referenceServers(servers).filter(({learners}) => learners || isInTransition(servers)).map((server) => {
     const {id, role, voters, newVoters, learners, log} = server;
-    // The panel labels a configuration C_old, C_old,new or C_new. Omit the label while new servers
-    // catch up as learners. It could still say C_new from the previous change, as if this change
-    // were finished.
+    // Leave the configuration unnamed while new servers catch up as learners. Otherwise the panel
+    // might show "C_new", left over from the previous membership change, and this change would look
+    // finished.
     const name = learners && !newVoters ? '' : configNameOf(server, servers);
     return {id, role, name, voters, newVoters, learners, index: configIndexBefore({log}, log.length + 1), tally: tallyOf(server)};
   });

@@ -43,8 +43,10 @@ function messagesOf(messages, delay) {
     // In the returned message, `words` is how a scenario command would name it ("S1>S2 vote").
     // The field `at` is how far it has traveled, from 0 (sender) to 1 (receiver).
     return {...message, place, words: nth > 1 ? `${words} nth=${nth}` : words,
-      // If the user's system asks for reduced motion, a message stays near the middle
-      // of its link instead of moving.
+      // Position the message on its link. There are three cases:
+      // - The user delivers messages by hand: they wait in a queue.
+      // - The user's system asks for reduced motion: the message stays near the middle.
+      // - Otherwise, the message moves towards its receiver with each tick.
       ...(!delay ? {at: 0.78 - 0.19 * (place - 1)} : isCalm() ? {at: 0.45}
         : {at: Math.min(age / takes, 0.92), perTick: age < takes ? 1 / takes : 0})};
   });
@@ -60,14 +62,15 @@ function drawnOf(messages) {
   });
 }
 
-// Works out the timing for the animation of one scenario event. `ways` lists what happened, in
-// order (see put_ways() in web_view.c).
+// Works out the timing for the animation of one scenario command. The argument lists what happened,
+// in order (see put_ways() in web_view.c).
 //
-// In the result, `waves` says when each message starts and stops moving. `turns` says when to
-// update each server's role, term or votes.
+// Returns two schedules:
+// - `waves`: when each message starts and stops moving
+// - `turns`: when each server's role, term or votes change
 function wavesOf(ways) {
-  // `left` maps a message's number to the time at which it leaves its sender. Time is counted in
-  // trips: a message takes 1 to reach its receiver.
+  // `left` maps a message's number to the time at which it leaves its sender. In this animation,
+  // every message takes one unit of time to reach its receiver.
   const left = new Map(), waves = [], turns = [];
   let now = 0;
   for (const [number, second, text, term] of ways) {

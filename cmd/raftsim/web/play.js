@@ -3,9 +3,10 @@
 
 let ring;
 const time = {isRunning: false, isFlow: false, isReplay: false, speed: 1, due: 0, timer: undefined};
-// The narration of the current event.
+// The text that narrates the current event.
 // - `now`: the headline on display
-// - `told`: the simulator's sentences about what the servers did, or ''; often used as the headline
+// - `told`: the simulator's account of what the servers did, or ''. It becomes the headline unless
+//   there is more important news, such as a safety violation.
 // - `before`: the smaller line below the headline, which often says what led up to the event
 // - `rules`: the Raft rules evaluated
 // - `place`: the position on the playback slider
@@ -29,20 +30,23 @@ function readNews(flows) {
     return;
   }
   const isFlow = Boolean(flowHere());
-  // An `expect` command only checks the cluster's state, so narrate the preceding event instead.
+  // `seen` is the event to narrate, normally the current one. An `expect` command only checks the
+  // cluster's state, so in that case the loop below steps back to the preceding event.
   let seen = view;
   for (let i = view.position; seen.event.startsWith('expect') && i > 1;) seen = simulator.look(--i);
+  // The simulator describes an event in sentences, and rates each one: a commit outranks a
+  // heartbeat. Only the sentences with the top rating, `weight`, count as important.
   const weight = Math.max(0, ...seen.says.map(([of]) => of));
   const harm = harmHere();
   if (flows && isFlow && weight < 2 && !harm) return;
   const important = seen.says.filter(([of]) => of === weight).map(([, text]) => text);
   const isPlain = weight < 2 && (isFlow || /^(cut|heal)/.test(seen.event));
-  // The simulator describes an event in sentences, and rates them: a commit outranks a heartbeat.
-  // The headline has room for only the last one or two of the top-rated sentences.
+  // Pick sentences for the headline, the page's main line of narration. It has room for only the
+  // last two important sentences, or for just one while time advances tick by tick.
   const told = isPlain ? '' : important.splice(isFlow ? -1 : -2).join(' ');
-  // Choose the headline. Use the first of these that exists:
+  // Choose the headline that narrates the current event. Use the first of these that exists:
   // 1. a safety violation;
-  // 2. what changed because the user switched a Raft rule on or off;
+  // 2. if the user has just switched a Raft rule on or off, how this event differs from before;
   // 3. what the servers did;
   // 4. a description of the scenario's command.
   const now = harm?.[0] || (whole.differs?.event === view.position && whole.differs.text) || told || captionOf(seen);
@@ -92,8 +96,10 @@ function lookAtPlace(place) {
 // terms of the servers that are leaders at that moment.
 function termsLed() {
   const led = whole.led.map(([event, count, id, term]) => [placeOf(event, whole.flows[event] ? count : 0), id, term]);
-  // The page draws `moments` as a timeline of leaders. While a quiz question is unanswered, show no
-  // leaders beyond the current event, because they could give away the answer.
+  // moments[i] will list the terms that have a leader at position i of the playback slider.
+  //
+  // Fill it only up to `last`. While a quiz question is unanswered, that is the current position,
+  // because showing future leaders could give away the answer.
   const moments = Array.from({length: placeOf(whole.end)}, () => []), last = hidesEnd() ? placeOf(view.position) : moments.length;
   led.forEach(([from, id, term], i) => {
     const to = led.find(([, other], k) => k > i && other === id)?.[0] ?? last;
@@ -108,8 +114,8 @@ const told = (verb) => whole.told.filter(([, what]) => what === verb);
 // Returns the scenario's chapters, each as [event number, title]. A line `mark TITLE` in the
 // scenario starts a chapter.
 function chapters() {
-  // PageUp and PageDown jump between chapters. A lesson about a Raft rule (lesson.js) pauses at its
-  // key steps, so use those as untitled chapters.
+  // PageUp and PageDown jump between chapters. In a lesson (lesson.js), each point at which
+  // playback pauses starts an untitled chapter.
   if (lessonHere()) return lessonHere().steps.filter(({pauses}) => pauses).map(({at}) => [at, '']);
   return told('mark').map(([position, , text]) => [position + 1, text]);
 }
@@ -137,8 +143,9 @@ function clusterHere() {
 function drawSaid() {
   const questions = withAnswers(whole), {position} = view;
   redraw('questions', [questions, position, whole.end], drawQuestions);
-  // True if this event reveals the solution to a quiz question that the user has answered.
-  // Scenarios usually explain a solution one event later, so show that explanation early.
+  // True if the user has answered a quiz question, and its solution is now on display. The
+  // commentary that explains the solution usually belongs to the next event, so we show that
+  // commentary now too.
   const isTold = questions.some(({known, given}) => known === position && given);
   put(byId('said'), {text: told('say').filter(([at]) => at === position || (isTold && at === position + 1))
     .map(([, , text]) => text).join(' ')});
@@ -218,9 +225,8 @@ function render(flows = false) {
   render.later = setTimeout(renderAfter, time.isRunning ? 1500 : 400);
 }
 
-// Does the slow part of rendering, mainly the scenario's space-time diagram. render()
-// calls it after a delay, once the display has stopped changing. The diagram is an SVG
-// in a shadow root, so that its styles do not affect the rest of the page.
+// Does the slow part of rendering, mainly the diagram of all messages exchanged over time. render()
+// calls this after a delay, once the display has stopped changing.
 function renderAfter() {
   drawStory();
   former.splice(0, former.length - 200); // limit the undo history to bound memory use
@@ -236,6 +242,8 @@ function renderAfter() {
     sheet.replaceSync(`${style}svg{min-width:900px;max-width:100%;height:auto}.now{fill:#b3262a!important}`);
     return '';
   });
+  // The diagram is an SVG with its own styles. A shadow root (an isolated part of the DOM) keeps
+  // those styles from affecting the rest of the page.
   place.shadowRoot.adoptedStyleSheets = [sheet];
   place.shadowRoot.replaceChildren(new DOMParser().parseFromString(picture, 'image/svg+xml').documentElement);
   place.shadowRoot.querySelectorAll('.number').forEach((number) =>
@@ -294,9 +302,8 @@ function run() {
     pause();
   } else {
     if (lessonHere() && isAtEnd()) look(0);
-    // If the editor's text has an error, we play the last valid scenario. Playing past its end adds
-    // a `run` command or lengthens one, which overwrites the editor. Save the user's text first,
-    // for Undo.
+    // Playback can overwrite the editor's text with the last valid scenario, extended to keep the
+    // cluster running. If the user's text has an error, it would be lost. Save it first, for Undo.
     if (story !== played) former.push([story, view.position, ticks]);
     Object.assign(time, {isRunning: true, due: 0, isReplay: view.position < whole.end});
     goOnIn(0);

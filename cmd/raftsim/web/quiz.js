@@ -22,10 +22,10 @@ const hidesEnd = () => !isSpoiled && withAnswers(whole).some(isOpen);
 function reasonOf({asked, known, what}) {
   const [, id] = /^S(\d+)\.vote$/.exec(what) || [];
   const voteAt = (event) => simulator.look(event).servers[id - 1].vote;
-  // `known` is the number of the event that reveals the solution. If the question is about a
-  // server's vote, choose the event in which it voted instead. That may be earlier, and shows the
-  // reason.
+  // Normally the event to show is `known`, at which the scenario reveals the solution.
   let at = known;
+  // If the question is about a server's vote, go back to the event in which the server voted. That
+  // event shows why it voted as it did.
   if (id && voteAt(asked) !== voteAt(known)) while (voteAt(at - 1) === voteAt(known)) at--;
   return at;
 }

@@ -13,9 +13,10 @@ const RING = {width: 600, height: 540, x: 229, y: 198, radius: 57};
 // style.css uses as classes, are replaced with clearer ones.
 const roleName = (role) => ({asking: 'PreVote', unheard: 'unreachable'}[role] || role);
 
-// Returns the small labels to draw on a server. The upper one says which configuration the server
-// itself follows ("uses C_old"). The lower one says where it is a voter ("in C_new"), or shows an
-// incoming snapshot's progress.
+// Returns up to two small labels to draw on a server:
+// - Above: the configuration that the server believes to be current, as in "uses C_old".
+// - Below: the configurations that count the server as a voter, as in "in C_new". While the server
+//   receives a snapshot, this label shows the progress instead.
 function badgesOf({uses, belongsTo, incomingSnapshot}) {
   const upper = {text: uses, y: -RING.radius - 2}, lower = {text: belongsTo, y: RING.radius + 4};
   if (incomingSnapshot) {
@@ -74,7 +75,9 @@ class Ring {
     byId(id).append(element('svg', {viewBox: `0 0 ${RING.width} ${RING.height}`, role: 'group'}, ...this.layers));
   }
 
-  // Draws `cluster`, which is {links, client, servers, messages}. Omit any value that is unknown.
+  // Draws `cluster`, which is {links, client, servers, messages}. The caller should leave out
+  // details that it does not know, such as a server's term.
+  //
   // `ms` is how many milliseconds a simulated tick lasts on screen, or 0 for no animation.
   draw(cluster, ms = 0) {
     const [links, client, servers, messages] = this.layers;
@@ -92,8 +95,8 @@ class Ring {
     // cluster.links lists the faulty links as {from, to, cut}. `cut` is true if the link loses
     // messages, and false if it only delays them.
     keep(links, pairs, (pair) => pair, (pair) => this.makeLink(...pair), (link, pair) => this.drawLink(link, ...pair));
-    // cluster.client describes the client's latest request, if there is one. drawClient() explains
-    // its fields.
+    // Draw the client's latest request, cluster.client. That field is undefined if there is no
+    // request to show. For its format, see the comment on drawClient().
     keep(client, cluster.client ? [cluster.client] : [], () => '', () => element('g', {}, element('line', {x1: 60, y1: 52}),
       element('text', {x: 4, y: 20}, 'client'), element('text', {x: 4, y: 42}), element('title')), (place, all) => this.drawClient(place, all));
     // Draw the servers. Each has an id, a name, a role and a term. For the optional fields, see

@@ -1,7 +1,7 @@
 // story.js - holds the state of the simulator tab: a scenario, and how far it has been played.
 //
-// A scenario is a text with one command per line, such as `crash S1`. The code calls these commands
-// events. Every user action appends one.
+// A scenario is a text with one command per line, such as `crash S1`. Every user action appends a
+// command. In the code, "event" is another word for a command.
 
 const FIRST = `servers 5
 options paper seed=248 election=30..60 heartbeat=12
@@ -28,9 +28,12 @@ let ticks = 0;
 // arguments for change().
 const former = [];
 
-// Classifies the scenario's commands. checks[i] is true if command i only checks the state, like
-// `expect`. flows[i] is {line, ticks, delay} if command i is like `run 10 delay=2`, and otherwise
-// null.
+// Classifies the scenario's commands, and returns two arrays indexed by command number.
+//
+// checks[i] is true if command i only checks the state, as `expect` does.
+//
+// flows[i] is null unless command i has the form `run N delay=D`. In that case it is {line, ticks,
+// delay}: the command's line number in `text`, N and D.
 function readEvents(text, {lines}) {
   const source = text.split('\n'), events = lines.map((line) => (source[line - 1] || '').trim());
   return {checks: events.map((event) => /^(with(out)?: *)?(expect|violates)/i.test(event)), flows: events.map((event, i) => {
@@ -49,8 +52,10 @@ const cut = (flow, count) =>
 const flowHere = () => whole.flows[view.position];
 const isAtEnd = () => view.position === whole.end && ticks >= (flowHere()?.ticks || 0);
 
-// Goes to the scenario's command number `event`, and fetches the cluster's state after it. For a
-// command like `run 10 delay=2`, stops after at most `count` ticks.
+// Moves playback to just after command number `event`, and fetches the cluster's state there.
+//
+// Playback can also stop partway through a command that lets time pass. For example, with a `count`
+// of 4, it stops 4 ticks into `run 10 delay=2`.
 function look(event, count = MOST_TICKS) {
   const flow = whole.flows[Math.min(event, whole.end)];
   ticks = flow ? Math.min(flow.ticks, Math.max(count, 1)) : 0;
@@ -128,9 +133,10 @@ function undo() {
 // that a reply arrives well before the next heartbeat.
 const usualDelay = () => Math.max(1, Math.round(view.heartbeat / 6));
 
-// Advances playback by one scenario command. A command like `run 10 delay=2` lasts 10 ticks, and
-// advances by only one tick per call. At the end, extends the scenario by a tick, so that the
-// cluster keeps running.
+// Advances playback by one step. A step is one tick of a timed command such as `run 10 delay=2`, or
+// the whole of any other command.
+//
+// When the scenario has ended, this adds a tick to it, so that the cluster keeps running.
 function goOn() {
   const flow = flowHere();
   if (flow && (ticks < flow.ticks || (view.position === whole.end && ticks < MOST_TICKS))) {
@@ -152,13 +158,14 @@ function goOn() {
   }
 }
 
-// Returns true if playback should skip this event. A guided lesson skips every event that has no
-// caption. Other scenarios skip only uncaptioned checks, such as `expect`.
+// Returns true if playback should skip this event. An event with a caption (a `say` line) is never
+// skipped. A lesson (lesson.js) skips all other events. An ordinary scenario skips only commands
+// that check the state, such as `expect`.
 const isSilent = (event) => (whole.checks[event] || Boolean(lessonHere())) && !whole.told.some(([at, verb]) => at === event && verb === 'say');
 const isStop = () => view.position === 0 || view.position === whole.end || !isSilent(view.position);
 
-// Handles the forward and back buttons. Within a timed command such as `run 50 delay=2`, moves by
-// half a heartbeat interval. Anywhere else, moves by one command.
+// Moves the playback position forwards or backwards by one scenario command. Within a timed command
+// such as `run 50 delay=2`, the position moves by only half a heartbeat interval.
 function step(direction) {
   const flow = flowHere(), stride = Math.ceil(view.heartbeat / 2), next = ticks + direction * stride;
   if (flow && next > 0 && (direction < 0 || ticks < flow.ticks)) look(view.position, next);
@@ -199,24 +206,23 @@ function readLink() {
   const known = scenarios.get(text), named = known || decodeLink(text);
   if (named === undefined || (!named.endsWith('\n') && simulator.play(named))) {
     // A shared link can contain a whole scenario, and this link appears to have been cut short.
-    // Load its complete lines, and warn the user.
+    // Drop the unfinished last line, load the lines before it, and warn the user.
     const left = decodeLink(/^.*%0A|/i.exec(text)[0]);
     return {text: left || FIRST, problem: `This link is incomplete: ${left ? 'the end of its scenario' : 'its scenario'} is missing. Check that you copied the whole link.`};
   }
-  // A scenario with quiz questions opens at its first event, because its end would
-  // reveal the answers.
+  // By default, a custom scenario opens at its end. One with quiz questions opens at its start
+  // instead, because its end would reveal the answers.
   const asks = named.includes('Predict:');
   return {text: named, event: Number(event ?? (known || asks ? 0 : LAST)), count: Number(count ?? MOST_TICKS)};
 }
 
 /* ---- Page reloads -------------------------------------------------------- */
 
-// The URL fragment that we last put in the address bar. save() stores it in sessionStorage with the
-// playback state. A reload restores that state only if the URL has this fragment or the previous
-// one.
+// The URL fragment (the part from "#" on) that we last put in the address bar. It names the
+// scenario and the position on display.
 let address = location.hash;
-// The URL fragment before our latest change. A reload that begins just as we change the URL still
-// loads the old one. So the saved playback state must count as valid for this fragment too.
+// The value of `address` before its latest change. If the user reloads the page just as we change
+// the URL, the browser still loads this older fragment. We keep it to recognize such a reload.
 let previousAddress = address;
 
 function showLink() {
@@ -226,8 +232,8 @@ function showLink() {
   byId('whole').href = linkHere();
 }
 
-// Saves the playback state, including quiz answers, so that it survives a reload. We use
-// sessionStorage for this, because users share the page's URL with others.
+// Saves the playback state in sessionStorage, so that it survives a reload. The URL would be the
+// wrong place: users share it with others, and the state includes their own quiz answers.
 function save() {
   const all = {address, previousAddress, text: story, event: view.position, count: ticks, former: former.slice(-30),
     answered: [...answered], reached: [...reached], isRunning: time.isRunning};
@@ -239,7 +245,10 @@ function readSaved() {
   // The scenario, playback position and quiz answers from before the reload. This stays undefined
   // if the browser blocks sessionStorage.
   let all;
-  try { all = JSON.parse(sessionStorage.getItem('raft')); } catch { /* storage is blocked, so nothing was saved */ }
+  try { all = JSON.parse(sessionStorage.getItem('raft')); } catch { /* the browser blocks sessionStorage, so there is nothing to restore */ }
+  // Restore the saved state only if it belongs to this URL, because another URL may name a
+  // different scenario. The URL before our latest change counts too, since a reload can race with
+  // that change.
   return isReload && [all?.address, all?.previousAddress].includes(location.hash) ? all : undefined;
 }
 

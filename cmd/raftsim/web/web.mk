@@ -21,8 +21,9 @@ $(B)/page.html: $(wildcard $(PAGE)/* tests/scenarios/*.raft docs/labs.md) \
 	$(call SAY,PAGE)
 	$(Q)sh $(PAGE)/assemble.sh $(PAGE)/core.wasm > $@
 
-# Turns page.html into a C string, which raftd serves at `GET /`. The appended <template>
-# tag tells the page's scripts that the page came from raftd, not from a local file.
+# Turns page.html into a C string, which raftd serves at `GET /`. This rule also adds an
+# empty <template> tag to the end of the HTML. The page's scripts look for that tag to
+# learn that the page came from raftd, not from a local file.
 $(B)/page.c: $(B)/page.html
 	$(Q){ echo 'extern const char page_html[];'; \
 		echo 'const char page_html[] ='; \

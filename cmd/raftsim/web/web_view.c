@@ -198,12 +198,15 @@ static void put_sentences(FILE *out, const struct timeline *timeline)
 }
 
 /* Prints a JSON list of what happened during the current scenario command, for
- * the web UI to animate in order. The simulator numbers all messages, and each
- * element has one of these forms:
+ * the web UI to animate in order.
  *
- *   [7]                 message 7 was sent
- *   [7,1,text]          message 7, described by `text`, was delivered
- *   [7,0,text]          message 7 was lost
+ * An element about a message starts with the message's number, such as 7.
+ * `text` describes the message.
+ *   [7]           the message was sent
+ *   [7,1,text]    the message was delivered
+ *   [7,0,text]    the message was lost
+ *
+ * An element that starts with 0 is about a server instead:
  *   [0,id,role,term]    server `id` changed state, and has this role and term
  */
 static void put_ways(FILE *out, const struct timeline *timeline)
@@ -237,9 +240,10 @@ static void put_ways(FILE *out, const struct timeline *timeline)
     fputc(']', out);
 }
 
-/* Prints two JSON fields about the scenario's text. "lines" gives each
- * command's line number. "told" lists the scenario's headings and
- * commentary. */
+/* Prints two JSON lists about the scenario's text:
+ * - "lines" has the line number of each command.
+ * - "told" has what the scenario tells its reader: the text and position of
+ *   each heading and each piece of commentary. */
 static void put_lines(FILE *out, const struct timeline *timeline)
 {
     const char *separator = "";

@@ -14,9 +14,9 @@
 struct web_view {
     struct scenario *scenario; /* NULL until a scenario is played */
     struct timeline timeline;
-    /* True if the simulation has run past the end of `scenario`, so that the
-     * two no longer match. The next web_view_play() must then start over. Only
-     * web_view_advance_and_print() sets this. */
+    /* True if web_view_advance_and_print() simulated extra ticks, but could not
+     * add them to the scenario's last command. The simulation is then ahead of
+     * the scenario, so the next web_view_play() must start over. */
     bool is_ahead;
 };
 
@@ -42,8 +42,9 @@ void web_view_print(FILE *out, struct web_view *web_view, size_t position,
 /* Runs the cluster for `ticks` more ticks. Prints the same JSON as
  * web_view_print(), but reports only what happened in those ticks.
  *
- * The scenario must end with a command like `run 10 delay=2`, whose tick count
- * is increased to match. */
+ * The ticks are added to the scenario's last command, which must therefore have
+ * the form `run N delay=D`. For example, 3 more ticks turn `run 10 delay=2`
+ * into `run 13 delay=2`. */
 void web_view_advance_and_print(FILE *out, struct web_view *web_view,
                                 uint64_t ticks, size_t max_entries);
 

@@ -88,8 +88,9 @@ ANSWER(look, (size_t position, size_t max_entries),
        web_view_print(out, &module.web_view, position, max_entries))
 
 /* Runs the cluster for `ticks` more ticks, and returns its new state as JSON.
- * The scenario must end with a command like `run 10 delay=2`, whose tick count
- * is increased to match. */
+ *
+ * The loaded scenario must end with a command like `run 10 delay=2`. This call
+ * rewrites that command: 3 more ticks make it `run 13 delay=2`. */
 ANSWER(go_on, (size_t ticks, size_t max_entries),
        web_view_advance_and_print(out, &module.web_view, ticks, max_entries))
 
