@@ -45,9 +45,9 @@ struct checker *checker_create(void);
 /* Frees the checker. Does nothing if `checker` is NULL. */
 void checker_destroy(struct checker *checker);
 
-/* Limits the violations that the checker reports. A property is reported only
- * if its name starts with `properties`, such as "Fig3:". The default, "",
- * selects all. The string must outlive the checker.
+/* Makes the checker report only some safety properties. `properties` is a
+ * prefix of their names, such as "Fig3:". The default, "", selects all. The
+ * string must outlive the checker.
  *
  * Independently, `allow_votes` turns off the check that a server votes at most
  * once per term. */
@@ -71,9 +71,9 @@ void checker_stop(struct checker *checker, size_t server_index);
 void checker_step(struct checker *checker, size_t server_index,
                   const struct raft *core, const struct raft_effects *out);
 
-/* Looks for the cause of a failed assertion in raft_step(). Call it right after
- * the failure. Reports a violation if the interrupted step made an illegal
- * change to the server's term, vote or commit index. */
+/* Call this right after an assertion has failed inside raft_step(). Reports a
+ * violation if that unfinished call illegally changed the server's term, vote
+ * or commit index. Such a change may explain the failure. */
 void checker_core_aborted(struct checker *checker, size_t server_index,
                           const struct raft *core);
 

@@ -176,10 +176,12 @@ raft_index checker_lost_index(const struct checker *checker)
     for (raft_index index = 1;
          config->member_count > 0 && index <= checker->acknowledged_index;
          index++) {
-        /* Require a majority of the latest committed configuration. If that is
-         * C_old,new, count only C_new. The leader may already have switched to
-         * C_new, and then commits entries without C_old. */
+        /* An entry counts as lost unless it is on disk at a majority of the
+         * servers in the latest committed configuration. */
         if (index > checker->committed_count ||
+            /* If the committed configuration is C_old,new, count only the
+             * servers of C_new. The leader may already have switched to C_new,
+             * and committed entries without a majority of C_old. */
             !on_majority(checker, config, config->is_joint, index,
                          checker->committed[index - 1].term)) {
             return index;

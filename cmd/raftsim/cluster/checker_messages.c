@@ -72,8 +72,9 @@ static bool acknowledged_is_on_disk(const struct sim_disk *disk,
     raft_status(core, &status);
     if (status.current_term != m->term) {
         /* The follower has entered a newer term since it created this reply. A
-         * newer leader may have replaced the acknowledged entries, so they
-         * cannot be checked. */
+         * newer leader may have overwritten the entries that the reply
+         * acknowledges. Their absence from disk would prove nothing, so let the
+         * reply pass. */
         return true;
     }
     const struct raft_entry *entry = raft_entry_at(core, match);

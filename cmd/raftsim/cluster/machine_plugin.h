@@ -38,9 +38,9 @@ struct machine_plugin {
     /* The message to print if randomized testing finds no failure. */
     const char *verdict;
     const char *program; /* the program's name, from argv[0] */
-    /* The scenario file in which a failed run is being saved, or NULL. While
-     * this is set, the plugin prints each client write that it generates to the
-     * file. */
+    /* The scenario file in which a failed run is being saved, or NULL. Into
+     * this file, the plugin prints the client writes that it generates for the
+     * user's state machine. */
     FILE *scenario_out;
 };
 

@@ -407,15 +407,15 @@ const struct raft_entry *sim_disk_entry(const struct sim_disk *disk,
                : NULL;
 }
 
-/* Returns true if the disk holds the entry with this index and term.
- *
- * Any index that the snapshot covers counts as held, whatever `term` is. The
- * snapshot does not record each entry's term, and the log may still hold a
- * stale entry at that index. */
+/* Returns true if the disk's log has an entry with this index and term, or if
+ * the disk's snapshot covers the index. */
 bool sim_disk_has(const struct sim_disk *disk, raft_index index, raft_term term)
 {
     const struct raft_entry *entry = sim_disk_entry(disk, index);
 
+    /* For an index in the snapshot, there is nothing reliable to compare `term`
+     * with. The snapshot does not record each entry's term, and the log's entry
+     * at that index may be stale. */
     return (index >= 1 && index <= disk->snapshot.meta.last_index) ||
            (entry != NULL && entry->term == term);
 }

@@ -99,8 +99,9 @@ struct sim_torn_write {
     /* A crash can interrupt an append midway. This many entries of the
      * interrupted append survive. */
     size_t entries;
-    /* How many more updates of currentTerm and votedFor survive the crash,
-     * oldest first, even if log writes queued before them are lost.
+    /* How many updates of currentTerm and votedFor survive the crash, in
+     * addition to those counted in `writes` above. The oldest survive first,
+     * even if log writes queued before them are lost.
      *
      * This is harsher than the real server's storage, which fsyncs earlier log
      * writes before it saves a term or vote (raft/storage/wal_batch.c). */

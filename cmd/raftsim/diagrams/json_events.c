@@ -153,8 +153,9 @@ static void put_log_delta(struct json *json, const struct server_state *before,
     }
     size_t end = compacted;
 
-    /* Find the first entry at which the old and new logs differ. A log that has
-     * only grown keeps its array, so its old entries need no comparison. */
+    /* Find the first entry at which the old and new logs differ. If both point
+     * to the same array, as when a log has only grown, their common entries are
+     * identical. Skip comparing those. */
     if (end < shared && before->entries == now->entries) {
         end = shared;
     }

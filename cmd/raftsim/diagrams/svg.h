@@ -142,11 +142,11 @@ __attribute__((format(printf, 2, 3))) void svg_printf(const struct svg *svg,
                                                       const char *format, ...);
 /* Returns a generous estimate of the width of `text`, in pixels. */
 int svg_text_width(const char *text, int font_size);
-/* Draws the text that describes a scenario event and its results. Draws nothing
- * if svg->out is NULL.
+/* Draws the label that describes a scenario event and its results. Draws
+ * nothing if svg->out is NULL.
  *
- * Returns the label's height in lines. A label that is too wide counts as 99
- * lines, so that the layout code gives it more room. */
+ * Returns the label's height in lines, or 99 if the label is too wide. The
+ * layout code keeps widening the event's space while this result is large. */
 int svg_draw_event_label(const struct svg *svg, const struct svg_event *event,
                          int x, int y);
 /* Draws the scenario's commentary (its `say` lines) as numbered footnotes,

@@ -10,16 +10,18 @@ struct plan {
     struct svg_event *event;
     /* The position (column) of each server's latest action on the time axis. */
     int last[CLUSTER_MAX_SERVERS];
-    /* For each server, true if its next action belongs in the same column as
-     * its previous one. For example, a reply is drawn in the column where the
-     * request arrived. */
+    /* The diagram's time axis is divided into columns. For each server, true if
+     * it is still reacting to its latest input, and so draws in that input's
+     * column. For example, a reply starts in the column where the request
+     * arrived. */
     bool open[CLUSTER_MAX_SERVERS];
     size_t *arrow_of; /* maps a message number to an index in svg->arrows */
     const struct server_state *state[CLUSTER_MAX_SERVERS];
     /* Each server's state before the current scenario event. */
     const struct server_state *before[CLUSTER_MAX_SERVERS];
-    /* The position (column) on the time axis at which the text of the latest
-     * section heading ends. */
+    /* Section headings are written from left to right above the diagram. This
+     * is the column where the latest heading ends, so the next must not start
+     * earlier. */
     int mark_end;
 };
 
@@ -30,9 +32,9 @@ static int max_of(int a, int b)
 
 /* ---- Server actions ------------------------------------------------------ */
 
-/* Returns the position on the time axis at which to draw a server's current
- * action. Each new input, such as a timeout, moves that server one column to
- * the right. Its reactions to the input stay in that column. */
+/* Returns the column of the diagram's time axis in which to draw a server's
+ * current action. Each new input, such as a timeout, is drawn one column
+ * further right. The server's reactions share that input's column. */
 static int column_of(struct plan *plan, size_t server_index)
 {
     if (!plan->open[server_index]) {

@@ -115,8 +115,9 @@ struct segment {
     /* The width in pixels that is available for a label such as "leader, term
      * 2". The label must not run into a log that is drawn to its right. */
     int label_width;
-    /* True if this segment began in an earlier row, and the diagram has wrapped
-     * since. */
+    /* A long diagram wraps into rows, which can split the bar that shows a
+     * server's role and term. True if this piece of the bar continues from the
+     * previous row. */
     bool is_continuation;
 };
 
@@ -183,9 +184,9 @@ static void draw_bar(const struct svg *svg, const struct segment *segment)
 
 /* ---- Drawing one server in one row of the diagram ------------------------ */
 
-/* Each row of the diagram shows the servers' logs in its left margin. Returns
- * the column at which to start drawing one log, so that it ends at the margin's
- * right edge. */
+/* Returns the column at which to start drawing a server's log in the diagram's
+ * left margin. Logs there are right-aligned, so a longer log starts further
+ * left. */
 static int prefix_log_column(const struct svg_strip *strip,
                              const struct server_state *state)
 {

@@ -15,17 +15,21 @@ enum {
      * servers. Each further server adds EXTRA_COLUMNS. */
     MAX_COLUMNS = 62,
     EXTRA_COLUMNS = 4,
-    /* A long diagram wraps into rows. The constants below are penalties for
-     * wrapping at an awkward place, and the layout with the lowest total
-     * penalty is chosen. For scale, leaving n columns empty costs n * n. */
+    /* A long diagram wraps into rows, as text wraps into lines. Each way to
+     * wrap it gets penalty points, and the way with the fewest wins. A row with
+     * n empty columns at its end gets n * n points. */
 
-    /* The penalty for starting a new row of the diagram anywhere but at a
-     * section heading. */
+    /* Penalty points for wrapping a long diagram anywhere but at a section
+     * heading. For comparison, a row with 14 empty columns at its end also gets
+     * 14 * 14 points. */
     NO_MARK = 14 * 14,
-    /* The extra penalty for starting a new row in the middle of a scenario
-     * event. It equals the penalty for leaving 12 columns empty. */
+    /* Extra penalty points for wrapping a long diagram in the middle of a
+     * scenario event. For comparison, a row with 12 empty columns at its end
+     * also gets 12 * 12 points. */
     IN_EVENT = 12 * 12,
-    /* The penalty for each message arrow that a row break cuts in two. */
+    /* Wrapping a long diagram can split a message's arrow between two rows.
+     * Each split arrow adds this many penalty points, and the wrapping with the
+     * fewest points is chosen. */
     ARROW = 5 * 5,
     /* Wrapping the diagram can split a message's arrow between two rows. For a
      * heartbeat that hardly matters, so the penalty is small. */
@@ -34,8 +38,9 @@ enum {
      * logs. It is so large that the diagram wraps there only as a last
      * resort. */
     NEVER = 1000 * 1000,
-    /* Wrapping within this many columns of an event's start also costs NEVER,
-     * because the event's label begins there. */
+    /* An event's label begins in the event's first columns. To avoid splitting
+     * the label, wrapping the diagram within this many columns of the event's
+     * start gets the huge penalty NEVER. */
     LABEL_COLUMNS = 10
 };
 
@@ -83,8 +88,10 @@ static long *find_costs(const struct svg *svg, int count)
 }
 
 /* Chooses where to wrap a diagram of `count` columns into rows. Returns an
- * array: if a row ends at column n, element n is the best column for that row
- * to start. */
+ * array that maps the column where a row ends to the best column for its start.
+ *
+ * Read the rows from last to first. The last row starts at breaks[count], which
+ * is also where the row before it ends. */
 static int *find_breaks(const struct svg *svg, int count)
 {
     const int servers = (int)svg->server_count;
@@ -192,8 +199,9 @@ const struct svg_strip *svg_strip_of(const struct svg *svg, int column)
     const struct svg_strip *strip = svg->strips;
     const struct svg_strip *const last = strip + svg->strip_count - 1;
 
-    /* Never advance past the last row. `column` can lie beyond the end of the
-     * diagram, if it is the tip of an undelivered message's arrow. */
+    /* A long diagram wraps into rows. Find the row that contains `column`, but
+     * stop at the last row. The arrow of an undelivered message can point to a
+     * column past the end of the diagram. */
     while (strip < last && strip->end <= column) {
         strip++;
     }

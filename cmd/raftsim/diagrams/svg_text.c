@@ -99,8 +99,9 @@ static bool put_lines(const struct svg *svg, struct lines *lines,
 enum {
     /* A label shows at most this many client results. */
     MAX_RESULTS = 3,
-    /* A client result of at most this many bytes is never wrapped. The event is
-     * drawn wider instead, until its label fits. */
+    /* The label above a scenario event includes the replies that clients
+     * received. A reply of at most this many bytes always stays on one line. If
+     * necessary, the event is drawn wider to make room. */
     SHORT_RESULT = 32,
     /* The diagram shows at most this many bytes of a scenario command, or of a
      * reply to a client. */

@@ -125,8 +125,8 @@ static void print_timeout(const struct trace *trace,
         fprintf(trace->out, "timeout  S%zu", event->server_index + 1);
     } else {
         /* This server starts no election when its timer expires, for example
-         * because it is a non-voter. The `timeout` command insists on an
-         * election, so print a `tick` command instead. */
+         * because it is a non-voter. A scenario's `timeout` command fails if no
+         * election starts, so print a `tick` command instead. */
         fprintf(trace->out, "tick     S%zu %u at-once", event->server_index + 1,
                 explore_settings(trace->search->model, 1).election_ticks_max);
     }

@@ -113,9 +113,9 @@ static void on_read_answered(void *self, const struct raft_read_answer *answer)
 {
     struct executor *executor = self;
 
-    /* The model checker uses read_id to carry a log index: that of the last
-     * write committed before the read began. The server must have applied that
-     * entry. */
+    /* In the model checker, read_id holds the log index of the last write
+     * committed before the read began. The read is stale if the server answers
+     * it before applying that entry. */
     if (answer->confirmed && executor->machine.count < answer->read_id) {
         executor_fail(executor,
                       "Sec8: linearizability (section 8 of the Raft paper) is "
@@ -234,10 +234,9 @@ static void finish_pending_work(struct executor *executor)
     const struct decoded_server *server = &executor->server;
     const bool at_once = !executor->model->disk_events;
 
-    /* Keep this order: apply entries, make a snapshot durable, complete disk
-     * writes. Counterexamples are replayed in the simulator, whose
-     * cluster_finish_call() uses the same order. A different order might not
-     * reproduce the violation. */
+    /* The branches below must stay in the same order as in the simulator's
+     * cluster_finish_call(). A violation found by the model checker is replayed
+     * in the simulator, and a different order might not reproduce it. */
     while (server->node != NULL && executor->violation[0] == '\0') {
         if (raft_node_has_more(server->node)) {
             (void)raft_node_apply_more(server->node);
@@ -397,15 +396,16 @@ bool executor_step(struct executor *executor,
     return true;
 }
 
-/* If the server is one of the cluster's first members, writes the initial
- * configuration to its disk, as log entry 1 with term 1. Does nothing if the
- * membership never changes, because start() then supplies the configuration. */
+/* Writes the cluster's initial configuration to the server's disk, as log entry
+ * 1 with term 1. Only the cluster's first members get this entry. */
 static void bootstrap(struct executor *executor)
 {
     const struct raft_config config = explore_initial_config(executor->model);
     struct raft_entry entry =
         state_codec_decode_entry(state_codec_encode_config(&config, NULL));
 
+    /* Skip the entry if the model being checked has no membership changes. Each
+     * server is then handed the configuration directly when it starts. */
     if (explore_changes_members(executor->model) &&
         raft_config_slot(&config, executor->server.id) >= 0) {
         entry.term = 1;

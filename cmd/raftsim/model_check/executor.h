@@ -47,9 +47,9 @@ struct executor {
     /* The server's role after the last input that it processed. */
     enum raft_role role;
     struct explore_log machine; /* the state machine: all applied entries */
-    /* The state machine decoded from the leader's snapshot. Like `machine`, it
-     * is a list of applied entries. It replaces `machine` when the snapshot is
-     * installed. */
+    /* The list of applied entries in a snapshot received from the leader. When
+     * the snapshot is installed, this list becomes the server's state machine
+     * (the field `machine` above). */
     struct explore_log restored;
     size_t sent_count;
     /* The messages sent during the event, in sending order. */

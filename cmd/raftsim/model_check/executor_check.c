@@ -78,8 +78,8 @@ static bool is_latest(const struct executor *executor,
         code = log->payloads[at - 1];
     } else if (explore_changes_members(executor->model)) {
         /* The log has no configuration entry yet, so `config` must have no
-         * members. The empty configuration has the lowest of all configuration
-         * codes. */
+         * members. Configurations are compared in a one-byte encoding, and this
+         * constant is the byte for "no members". */
         code = STATE_CODEC_FIRST_CONFIG;
     }
     return config->index == at &&

@@ -56,9 +56,9 @@ void explore_print_bounds(const struct explore_model *model, FILE *out)
     fields_print_options(out, &others, ",");
 }
 
-/* The snapshot chunk size for replaying a counterexample in the simulator. It
- * is used if the model sends each snapshot in two chunks. The simulator's
- * snapshots are 61 to 120 bytes long, so they then take two chunks as well. */
+/* If the model checker sends each snapshot in two chunks, the simulator must do
+ * so too when it replays a counterexample. The simulator's snapshots are 61 to
+ * 120 bytes long, so this chunk size splits them in two. */
 enum { PLAYER_CHUNK_BYTES = 60 };
 
 void explore_print_options(const struct explore_model *model, FILE *out)

@@ -147,9 +147,10 @@ bool safety_is_on_quorum(const struct state_tables *tables,
      * in either order. So accept a quorum of its configuration `before` the
      * event, or of the one that it has `now`. */
     return agree(tables, change->servers, &before, log, i) ||
-           /* A leader switches configuration only after committing its previous
-            * configuration entry. So that entry, and all earlier ones, need a
-            * quorum of `before`. */
+           /* The leader's new configuration counts only for entries that follow
+            * its previous configuration entry. The leader had to commit
+            * everything up to that entry, under the old configuration, before
+            * it could switch. */
            (i >= latest(&was_log) &&
             agree(tables, change->servers, &now, log, i));
 }

@@ -13,7 +13,7 @@
 
 enum { SEED_HISTORY = 3, TERM_COUNT = EXPLORE_MAX_TERMS + 2 };
 
-/* ---- Past leaders and commits -------------------------------------------- */
+/* ---- History table ------------------------------------------------------- */
 
 static void note_hashes(struct safety_histories *histories, uint32_t number,
                         const struct safety_history *history)
@@ -110,6 +110,9 @@ static uint8_t lowest_term(const struct state_tables *tables,
     return lowest;
 }
 
+/* Trims the record of past leaders and commits that has id `number`. Erases the
+ * details that no safety check needs once every server has reached term
+ * `lowest`. Returns the id of the trimmed record. */
 static uint32_t clear(struct safety_histories *histories, uint32_t number,
                       uint8_t lowest)
 {
@@ -118,47 +121,49 @@ static uint32_t clear(struct safety_histories *histories, uint32_t number,
     read_history(histories, number, &history);
     for (size_t term = 0; term <= EXPLORE_MAX_TERMS; term++) {
         if (term < lowest) {
-            /* The Election Safety check needs a term's leader only to detect a
-             * second one. Every server has left this term, so no second leader
-             * can be elected in it. */
+            /* Forget who led this term. The Election Safety check needed that
+             * only to detect a second leader. Every server has left the term,
+             * so no second leader can be elected in it. */
             history.leaders[term] = 0;
         }
         if (term <= lowest) {
-            /* Suppose that `term` is 3. Delayed replies could let the leader of
-             * term 2 commit an entry after term 3's election. We saved the log
-             * of term 3's leader to check that it had that entry. Once all
-             * servers have reached term 3, no such commit can happen. */
+            /* Forget the log that this term's leader had when elected. We saved
+             * it to check Leader Completeness, in case delayed replies let an
+             * older leader commit an entry afterwards. No server is in an older
+             * term any more, so that cannot happen. */
             history.leader_logs[term] = 0;
         }
     }
     for (size_t i = 0; i < EXPLORE_MAX_LOG; i++) {
         if (history.commit_terms[i] < lowest) {
-            /* Only leaders of terms after an entry's commit term must have the
-             * entry. All servers are now in such terms, so every future leader
-             * must have it. A commit term of 0 says the same. */
+            /* Forget the term in which this entry was committed. All servers
+             * are past that term, so every future leader must have the entry
+             * (Leader Completeness). Storing term 0 keeps that requirement,
+             * because every leader's term is above 0. */
             history.commit_terms[i] = 0;
         }
     }
     return number_of(histories, &history);
 }
 
-/* Takes the history with id `number`, and erases the details that no check
- * needs once every server has reached term `lowest`. Returns the resulting
- * history's id. Results are cached, because this runs after every event. */
+/* A cached version of clear(), which erases outdated leaders and commits from
+ * the record with id `number`. Returns the id of the trimmed record. The cache
+ * matters because this runs after every event. */
 static uint32_t cleared(struct safety_histories *histories, uint32_t number,
                         uint8_t lowest)
 {
     const size_t cache_index = number * (size_t)TERM_COUNT + lowest;
 
     raft_assert(lowest < TERM_COUNT);
-    /* The cache holds the result of clear() plus 1, so that 0 can mean "not
-     * computed yet". */
+    /* Trim this record of past leaders and commits, unless the cache already
+     * has the trimmed record's id. The cache stores each id plus 1, so that 0
+     * can mean "not computed yet". */
     if (histories->cleared[cache_index] == 0) {
         const uint32_t after = clear(histories, number, lowest);
 
-        /* Keep the temporary variable `after`. clear() may reallocate the
-         * cache, and in `cache[i] = clear()`, C may compute the address of
-         * cache[i] first. */
+        /* Do not merge this assignment with the call to clear() above. That
+         * call may reallocate histories->cleared, and C may compute the address
+         * on the left side first. */
         histories->cleared[cache_index] = after + 1;
     }
     return histories->cleared[cache_index] - 1;

@@ -19,26 +19,31 @@ struct safety_history {
      * leader. */
     uint8_t leaders[EXPLORE_MAX_TERMS + 1];
     /* For each committed entry, the term in which it was committed. Leaders of
-     * later terms must have the entry. Once all servers are in later terms,
-     * that means every future leader, so the term is reset to 0. */
+     * higher terms must have the entry (Leader Completeness).
+     *
+     * Once all servers are past that term, it is replaced by 0, which means
+     * "every future leader must have the entry". */
     uint8_t commit_terms[EXPLORE_MAX_LOG];
-    /* For each term, 1 + an index into the table state_tables.logs, or 0 for
-     * none. The table holds the log that the term's leader had when elected. */
+    /* For each term, the log that its leader had when elected. Each log is
+     * given as 1 + its position in the table state_tables.logs; 0 means
+     * none. */
     uint16_t leader_logs[EXPLORE_MAX_TERMS + 1];
-    /* An index into the table state_tables.logs. The log stored there holds all
-     * entries committed so far. */
+    /* All entries committed so far. They are stored as one log in the table
+     * state_tables.logs, and this is that log's position in the table. */
     uint16_t committed;
 };
 
-/* A table of every distinct history that the model checker has seen. A
- * history's index in the table serves as its id. */
+/* A history is a record of the elections and commits that led to a cluster
+ * state. This table holds every distinct history that the model checker has
+ * seen. A history's position in the table serves as its id. */
 struct safety_histories {
     struct intern bytes;
     uint64_t (*hashes)[EXPLORE_PERMUTATIONS];
     size_t hash_capacity;
-    /* After every event, the model checker forgets the leaders and commit terms
-     * that no safety check needs any more. This array caches the results; see
-     * cleared() in safety_history.c. */
+    /* After every event, the model checker trims its record of past leaders and
+     * commits to what the safety checks still need. This cache maps a record's
+     * id and the servers' lowest term to the trimmed record's id. See cleared()
+     * in safety_history.c. */
     uint32_t *cleared;
     size_t cleared_capacity;
 };
@@ -50,15 +55,18 @@ struct explore_server_change {
     const uint32_t *servers;
     /* Which server changed state, as a position in `servers`. */
     size_t server_index;
-    /* The changed server's complete state before this step. The array
-     * state_tables.servers lists every server state seen so far, and this is an
-     * index into it. */
+    /* Identifies the state that the server was in before it changed. This is a
+     * position in state_tables.servers, which lists every server state seen so
+     * far. */
     uint32_t was;
 };
 
-/* Stores the record of past elections and commits that the search starts with,
- * and returns its id in `histories`. The record is empty if `initial_history`
- * is NULL. Its log of committed entries always starts empty. */
+/* Creates the record of past elections and commits that the search starts with.
+ * Adds the record to `histories`, and returns the record's id.
+ *
+ * If `initial_history` is NULL, the record is empty. Otherwise it is a copy of
+ * `initial_history`, with made-up past leaders for example. Either way, it
+ * starts with no committed entries. */
 uint32_t safety_history_initial(struct safety_histories *histories,
                                 struct state_tables *tables,
                                 const struct safety_history *initial_history);
@@ -72,8 +80,9 @@ size_t safety_history_memory(const struct safety_histories *histories);
 /* Checks the safety properties after one server has changed state, and
  * describes any failure in `violation`.
  *
- * The checks need a record of earlier elections and commits. `number` is that
- * record's id in `histories`. Returns the id of the updated record. */
+ * `histories` holds records of past elections and commits. Pass the id of the
+ * record from before the change as `number`. Returns the id of the record after
+ * the change. */
 uint32_t safety_history_after(struct safety_histories *histories,
                               struct state_tables *tables, uint32_t number,
                               const struct explore_server_change *change,

@@ -69,9 +69,10 @@ static uint64_t key_of(const struct explore_search *search,
              (uint64_t)state->snapshots << 48));
     uint64_t key = 0;
 
-    /* Hash the state under each renaming of the servers, and add up the
-     * results. Two states that differ only in server ids then get equal sums.
-     * Keeping only the smallest hash would cause more collisions. */
+    /* Hash the state under each renaming of the servers, and add up the hashes.
+     * States that differ only in server ids then get equal sums. Taking the
+     * minimum instead of the sum would also work, but minimums cluster at low
+     * values and collide more often. */
     for (size_t i = 0; i < renamings; i++) {
         key += explore_mix(used + renamed_key(search, state, i));
     }

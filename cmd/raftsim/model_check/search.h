@@ -48,9 +48,10 @@ enum explore_event_type {
 struct explore_event {
     enum explore_event_type type;
     size_t server_index; /* for EXPLORE_AT_SERVER: the server that acts */
-    /* For the delivery, loss or duplication of a message, the message's index
-     * in state_tables.messages. For any other event, such as a timeout, a value
-     * made by EXPLORE_EVENT(). */
+    /* Identifies what happens. If the top bit is clear, this is the index in
+     * state_tables.messages of the message that is delivered, lost or
+     * duplicated. Other events, such as timeouts, are encoded by
+     * EXPLORE_EVENT(), which sets the top bit. */
     uint32_t event;
     /* An index into the table state_tables.servers, which gives the server's
      * state after the event. Unused if the event drops or duplicates a
@@ -73,8 +74,9 @@ struct explore_search {
      * the cluster changes membership, because log entries then contain server
      * ids. */
     bool no_symmetry;
-    /* Normally NULL. A test can supply made-up past leaders and their logs
-     * here. The safety checks then treat those elections as having happened. */
+    /* Normally NULL. A test can make up past elections here, by giving each
+     * winner and its log. The safety checks then act as if those elections had
+     * happened. */
     const struct safety_history *initial_history;
     struct state_tables tables;
     struct safety_histories histories;

@@ -238,8 +238,9 @@ static void disk_fields(struct image *im, struct sim_disk *disk)
 /* ---- Servers ------------------------------------------------------------- */
 
 /* Fills `order` with the indexes of a server's unsent messages, sorted by
- * receiver. Encoding the messages in this order gives equivalent queues the
- * same bytes. */
+ * receiver. The order of messages to different receivers does not matter.
+ * Sorting makes queues that differ only in that order encode to the same
+ * bytes. */
 static void order_held(const struct image *im, const struct raft_held *held,
                        size_t order[STATE_CODEC_MAX_HELD])
 {

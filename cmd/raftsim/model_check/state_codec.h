@@ -21,9 +21,10 @@ enum {
      * this value are no-ops and client writes. Each byte from here up stands
      * for one possible configuration (state_codec_entry.c). */
     STATE_CODEC_FIRST_CONFIG = 16,
-    /* Half the size of a model checker snapshot, which can be sent in two
-     * chunks. Each half has one byte per log entry, plus one for the
-     * configuration. */
+    /* The size of half a model checker snapshot; the halves can be sent as
+     * separate chunks. The first half holds the configuration's log index and
+     * each entry's term. The second holds the configuration and each entry's
+     * contents. Each of these values takes one byte. */
     STATE_CODEC_CHUNK_BYTES = EXPLORE_MAX_LOG + 1,
     STATE_CODEC_SNAPSHOT_BYTES = 2 * STATE_CODEC_CHUNK_BYTES
 };

@@ -23,9 +23,9 @@ uint8_t *state_codec_take_snapshot(const struct explore_log *state,
 
     bytes[0] = (uint8_t)meta->config.index;
     memcpy(bytes + 1, state->terms, EXPLORE_MAX_LOG);
-    /* A configuration has index 0 only if the cluster's membership is fixed.
-     * Every server then knows the configuration, so the snapshot need not store
-     * it. */
+    /* Store the configuration only if it came from a log entry. If it did not,
+     * its log index is 0 and the cluster's membership is fixed. Every server
+     * then knows the configuration already. */
     if (meta->config.index > 0) {
         second[0] = state_codec_encode_config(&meta->config, NULL);
     }
@@ -158,8 +158,9 @@ void state_codec_disk_log(const struct sim_disk *disk, struct explore_log *log)
     state_codec_snapshot_state(&disk->snapshot, log);
     if (disk->log_base != meta->last_index &&
         (at_last == NULL || at_last->term != meta->last_term)) {
-        /* The log does not continue from the snapshot's last entry. Ignore the
-         * log, as a restarting server would. */
+        /* The log on disk neither contains the snapshot's last entry nor starts
+         * right after it. A restarting server would ignore such a log, so
+         * return only the snapshot's entries. */
         return;
     }
     for (raft_index index = meta->last_index + 1; index <= last; index++) {

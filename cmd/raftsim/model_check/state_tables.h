@@ -18,9 +18,12 @@
  * swapped ids. */
 enum { EXPLORE_PERMUTATIONS = 6 };
 
-/* All ways to rename the three servers. Permutation p renames server `id` to
- * explore_permutations[p][id]. Permutation 0 must leave the ids unchanged,
- * because it is the only one used when symmetry is off. */
+/* All ways to rename the three servers. The search uses them to merge states
+ * that differ only in server ids. Permutation p renames server `id` to
+ * explore_permutations[p][id].
+ *
+ * Permutation 0 must leave the ids unchanged, because it is the only one used
+ * when merging is turned off. */
 extern const raft_server_id explore_permutations[EXPLORE_PERMUTATIONS]
                                                 [EXPLORE_SERVERS + 1];
 
@@ -30,15 +33,16 @@ struct explore_server {
      * hashes under each renaming of the ids. They let the search recognize
      * clusters that differ only in ids. */
     uint64_t hashes[EXPLORE_PERMUTATIONS];
-    /* An index into the table state_tables.logs, which gives the server's log
-     * in memory. Logs in that table start at entry 1, because the model checker
-     * recovers compacted entries from the snapshot. */
+    /* The server's log in memory. The table state_tables.logs stores each
+     * distinct log, and this is the log's position in that table. */
     uint16_t log;
-    /* An index into the table state_tables.logs, which gives the entries on the
-     * server's disk: those in its snapshot, followed by those in its log. */
+    /* The server's log on disk, given as that log's position in the table
+     * state_tables.logs. It includes the entries that were compacted into the
+     * server's snapshot. */
     uint16_t disk_log;
-    /* The committed part of this server's log. Whole logs are kept in the table
-     * state_tables.logs, and this is an index into that table. */
+    /* The committed prefix of the server's log. The prefix is stored as a log
+     * of its own in the table state_tables.logs, and this is its position
+     * there. */
     uint16_t committed;
     uint8_t term; /* current term, or the term on disk if the server is down */
     uint8_t disk_term;
@@ -48,9 +52,9 @@ struct explore_server {
      * count; otherwise 0. A crash can tear that write, so that only some of the
      * entries reach the disk. */
     uint8_t torn_entries;
-    /* The number of pending disk writes of currentTerm and votedFor. The search
-     * tries crashes in which none, some or all of these writes reach the
-     * disk. */
+    /* The number of pending disk writes of currentTerm and votedFor. A crash
+     * can cut this series of writes short. If there are two, the search tries
+     * crashes that save neither, only the first, and both. */
     uint8_t torn_states;
     /* True if entries were applied since the last snapshot. */
     bool can_snapshot;
@@ -72,9 +76,9 @@ struct explore_transition {
     /* The server's next state. The array state_tables.servers lists all known
      * server states, and this is an index into it. */
     uint32_t to;
-    /* An index into the array state_tables.sent. The sent_count elements from
-     * there on are the messages that the server sends during this
-     * transition. */
+    /* The messages that the server sends are a slice of the array
+     * state_tables.sent. The slice starts at index `sent`, and has `sent_count`
+     * elements. */
     uint32_t sent;
     uint16_t sent_count;
     /* 0 if the event violates no property. Otherwise 1 + the index of the
@@ -102,6 +106,9 @@ struct state_tables {
     struct intern message_bytes;
     struct explore_message *messages;
     size_t message_capacity;
+    /* Every distinct log seen so far. Each starts at entry 1 even after
+     * compaction, because the model checker recovers compacted entries from the
+     * snapshot. */
     struct intern logs;
     struct intern texts; /* descriptions of violations */
     /* A cache of what each event does to a server. Look up the pair (server
@@ -131,9 +138,9 @@ size_t state_tables_memory(const struct state_tables *tables);
 uint32_t state_tables_initial_server(struct state_tables *tables,
                                      raft_server_id id);
 
-/* Returns how a server reacts to `event`: its next state, the messages that it
- * sends, and any violation. `server` is the index of its current state in
- * tables->servers.
+/* Returns how a server in a given state reacts to `event`: its next state, the
+ * messages that it sends, and any violation. The given state is
+ * tables->servers[server].
  *
  * The result is computed on first use and then cached. The pointer is valid
  * until the next call. */

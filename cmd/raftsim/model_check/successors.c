@@ -149,9 +149,10 @@ static bool change(const struct visit *visit, size_t server_index,
     const struct explore_transition *transition = state_tables_transition(
         &visit->search->tables, next.servers[server_index], number);
 
-    /* If the leader's state is unchanged, it has rejected the membership
-     * change, and there is no successor state. The change does not count as
-     * made, so the search tries it again in later states. */
+    /* If the leader's state is unchanged, it has rejected the request, and
+     * there is no successor state. The search works through a list of
+     * membership changes. Do not advance in that list, so that later states
+     * retry this change. */
     if (transition->to == next.servers[server_index] &&
         transition->violation == 0) {
         return true;
@@ -185,8 +186,9 @@ static bool crash(const struct visit *visit, size_t server_index)
         visit->search->tables.servers[visit->from->servers[server_index]];
 
     /* A crash can leave an append half-written, so try each number of its
-     * entries that might survive. Only the oldest pending write is torn here. A
-     * newer write gets its turn in a later state, where it is the oldest. */
+     * entries that might survive. Only the oldest pending write is cut short
+     * here. Newer writes are covered by crashes in later states, once the
+     * writes before them have completed. */
     for (uint32_t entries = 0; entries == 0 || entries < server.torn_entries;
          entries++) {
         for (uint32_t states = 0; states <= server.torn_states; states++) {

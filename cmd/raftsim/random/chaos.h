@@ -104,10 +104,11 @@ void chaos_print_totals(const struct chaos_totals *totals, FILE *out);
  * each gap unless `out` is NULL. A gap is one of these:
  * - A kind of event that never occurred.
  * - A Raft rule (raft/rules.h) that never applied.
- * - A rule that tests a condition (RAFT_GUARD), but never found it false.
+ * - An if-then rule (RAFT_GUARD) whose condition was never false, which leaves
+ *   that case untested.
  *
- * Rule LE_1 never counts as a gap. It handles a disk that loses acknowledged
- * entries, and random runs never inject that fault. */
+ * Rule LE_1 never counts as a gap. It applies only after a disk loses
+ * acknowledged entries, and random runs never inject that fault. */
 unsigned chaos_count_missing(const struct chaos_totals *totals, FILE *out);
 
 /* How a run failed. */
@@ -130,8 +131,8 @@ struct chaos_verdict {
 };
 
 /* The values of the --up-to flag, which limits the Raft features that a
- * randomized simulation uses. Keep them in this order: each value turns off
- * more features than the one before it. */
+ * randomized simulation uses. Keep them ordered from most features to fewest,
+ * because the code compares them with `>`. */
 enum chaos_level {
     UP_TO_ALL = 0,
     /* Simulate elections, log replication, snapshots and membership changes.

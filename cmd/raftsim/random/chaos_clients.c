@@ -76,9 +76,12 @@ static struct sim_put next_command(struct chaos *chaos,
 /* Makes the client retry after an attempt to write has definitely failed. */
 static void try_again(struct chaos *chaos, struct chaos_client *client)
 {
-    /* Without a session, each attempt writes its own value, so no read may
-     * return the failed attempt's value. With a session (section 8), all
-     * attempts write the same value, and another attempt may succeed. */
+    /* If the client has no session (section 8), each attempt writes a different
+     * value. Tell the linearizability checker that this attempt failed, so no
+     * read may return its value.
+     *
+     * With a session, all attempts write the same value, so a retry may still
+     * store it. */
     if (session_of(chaos, client) == 0) {
         history_write_rejected(chaos->history, client->operation);
     }
@@ -213,9 +216,12 @@ static void answer(struct chaos *chaos, struct chaos_client *client,
     }
 }
 
-/* Gives a client its result if the server applied its write during the very
- * call that submitted it, as in a one-server cluster. chaos_on_event() misses
- * such a write, because the client does not know the write's log index yet. */
+/* Gives a client its result if the server has already applied the write that
+ * the client just submitted.
+ *
+ * A one-server cluster can apply a write before the submitting call returns the
+ * write's log index. chaos_on_event() matches results to clients by that index,
+ * so it misses such a write. */
 static void check_already_applied(struct chaos *chaos,
                                   struct chaos_client *client)
 {

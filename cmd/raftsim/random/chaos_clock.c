@@ -99,10 +99,10 @@ void chaos_repair(struct chaos *chaos, size_t server_index)
     struct chaos_server *server = &chaos->servers[server_index];
 
     if (chaos->driver.cluster->servers[server_index].disk.fails) {
-        /* We are ending all of this server's faults, so it must keep running
-         * from now on. But an injected disk failure is pending, and would stop
-         * the server at its next write. A crash cancels that failure, so crash
-         * the server now and restart it below. */
+        /* Cancel the injected disk failure that is still pending. Otherwise it
+         * would stop the server at its next write, after all its faults should
+         * have ended. A crash cancels the failure, so crash the server now and
+         * restart it below. */
         driver_crash(&chaos->driver, server_index, NULL);
     }
     driver_disk_immediate(&chaos->driver, server_index);

@@ -181,6 +181,10 @@ static bool step_isolated_change(struct chaos *chaos)
     const size_t server_index = chaos_pick_leader(chaos);
     struct raft_status status;
 
+    /* Wait until a new leader has applied keep_entries entries beyond the index
+     * of the old leader's membership change. Compaction keeps that many
+     * entries, so any sooner the old leader could catch up without a
+     * snapshot. */
     if (server_index == fault_script->leader ||
         !leads(chaos, server_index, &status) ||
         status.last_applied <
@@ -258,7 +262,8 @@ static void start_lease(struct chaos *chaos, size_t leader)
 }
 
 /* Cuts the leader's outgoing links, to force an election. Sometimes also
- * restarts another server. */
+ * restarts another server, to test that it still refuses to vote while the
+ * leader's lease is valid. */
 static void mute_leader(struct chaos *chaos)
 {
     struct chaos_fault_script *fault_script = &chaos->fault_script;

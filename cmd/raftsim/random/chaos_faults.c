@@ -251,9 +251,9 @@ void chaos_fault(struct chaos *chaos)
     }
     const uint64_t kind = kinds + sim_random_below(&chaos->random, 15 - kinds);
 
-    /* Some kinds of fault need a Raft feature, such as snapshots, that this run
-     * may have turned off. In that case, inject a basic fault instead, such as
-     * crashing the leader. */
+    /* Kinds 3 to 10 need membership changes, leadership transfers or snapshots,
+     * which this run may have turned off. In that case, inject a crash, a pause
+     * or a disk fault instead, normally at the leader. */
     if ((kind >= 3 && kind <= 4 && chaos->plan->up_to > UP_TO_MEMBERS) ||
         (kind >= 5 && kind <= 8 && chaos->plan->up_to > UP_TO_ALL) ||
         (kind >= 9 && kind <= 10 && chaos->plan->up_to > UP_TO_SNAPSHOTS)) {

@@ -88,9 +88,10 @@ struct chaos_profile {
     /* If true, successive membership changes resize the cluster to 1, 3, 5 and
      * 2 members, and then repeat. If false, they choose random members. */
     bool vary_cluster_size;
-    /* True if this run stress-tests leader leases. Servers then get very short
-     * or very long election timeouts. A follower may thus time out while a
-     * leader still trusts its lease. */
+    /* True if this run stress-tests leases, which let a leader serve reads
+     * without asking a majority. Servers then get very short or very long
+     * election timeouts. A follower may thus try to replace a leader that still
+     * trusts its lease. */
     bool leases;
 };
 
@@ -126,21 +127,21 @@ struct chaos_fault_script {
      * leader. For example, it is the follower that receives a snapshot, or that
      * takes over as leader. */
     size_t other;
-    /* Two scripts partition the leader, and reconnect it once a new leader has
-     * applied this log index.
+    /* Two fault scripts cut off the leader, so that another server is elected.
+     * Before reconnecting the old leader, they wait until its successor has
+     * applied at least this log index.
      *
-     * For FAULT_SCRIPT_LEASE, it is the index of the new leader's write. For
-     * FAULT_SCRIPT_ISOLATED_CHANGE, it is that of the old leader's
-     * configuration entry, and the script waits for keep_entries more
-     * entries. */
+     * For FAULT_SCRIPT_LEASE, this is the index of a client write that the
+     * script sends to the successor. For FAULT_SCRIPT_ISOLATED_CHANGE, it is
+     * the index at which the old leader appended its membership change. */
     raft_index index;
     bool leader_is_muted; /* True once the leader's outgoing links are cut. */
-    /* The test FAULT_SCRIPT_SNAPSHOT_RACE makes the leader take one snapshot.
-     * True once it has done so. */
+    /* True once the script has made the leader take its one snapshot. Used only
+     * by FAULT_SCRIPT_SNAPSHOT_RACE. */
     bool has_snapshot;
-    /* The test FAULT_SCRIPT_SNAPSHOT_RACE delays AppendEntries messages to one
-     * follower until that follower has received a snapshot. True once the delay
-     * is over. */
+    /* True once the script has stopped delaying AppendEntries messages to the
+     * follower. That happens when the follower has received a snapshot. Used
+     * only by FAULT_SCRIPT_SNAPSHOT_RACE. */
     bool is_released;
     /* The script is abandoned if it is still running when chaos->clock reaches
      * this value. */
