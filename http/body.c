@@ -74,8 +74,8 @@ static struct failure grow(struct http *http, struct body *body, size_t max)
 
     if (!reserve(http, body, capacity - body->reserved)) {
         return (struct failure){
-            503, "too many large bodies at one time: the server has no room "
-                 "for this request's body, so nothing was done; try again"};
+            503, "too many large bodies at one time: the server's memory for "
+                 "HTTP request bodies is full, so nothing was done; try again"};
     }
     bytes = realloc(body->bytes == body->small ? NULL : body->bytes, capacity);
     if (bytes == NULL) {

@@ -149,7 +149,7 @@ const char *response_error_hint(const struct http_request *request, int status)
      * requests to the leader, and curl drops the token when it follows a
      * redirect. */
     if (status == 401 && path_equals(request, "/cluster/backup")) {
-        return "; curl -L drops the token when redirected to the leader: use "
+        return "; curl -L drops your access token on a redirect: use curl "
                "--location-trusted";
     }
     if (status != 401 && request_is_read(request) &&
@@ -279,8 +279,8 @@ int respond_redirect(struct http_request *request, const char *leader_http)
         "nothing was done: this server is not the leader; the leader is at "
         "http://%s (%s)",
         leader_http,
-        request->auth_enabled ? "curl --location-trusted follows the redirect "
-                                "with your access token"
+        request->auth_enabled ? "use curl --location-trusted to follow the "
+                                "redirect with your token"
                               : "curl -L follows the redirect");
     const int status = send_error(
         request, &(struct http_response){.status = 307, .location = location},
@@ -349,17 +349,16 @@ int respond_failure(struct http_request *request,
     case REQUEST_CONFLICT:
         return respond_error(
             request, 409,
-            reason_or(outcome,
-                      "another such request is under way: nothing was done, "
-                      "because a conflicting administrative request is in "
-                      "progress; try again when it has finished"));
+            reason_or(outcome, "another such request is under way: an earlier "
+                               "administrative request must finish first, so "
+                               "nothing was done; try again later"));
     case REQUEST_UNREACHABLE:
         return respond_error(
             request, 502,
-            reason_or(
-                outcome,
-                "a new member cannot be reached: nothing changed; check that "
-                "the server being added is running, then try again"));
+            reason_or(outcome,
+                      "a new member cannot be reached: the server that you are "
+                      "adding does not respond, so nothing changed. Check that "
+                      "it is running, then try again"));
     case REQUEST_FAILED:
         return respond_error(
             request, 503,

@@ -267,8 +267,9 @@ static const char *check_cross_site(const struct http_request *request,
      * has no token. */
     if (level != GUARD_ANY_HOST && !request->auth_enabled &&
         !has_safe_host(request, seen)) {
-        return "Host is not a name of this server: to allow this host name, "
-               "start the server with --http-name NAME";
+        return "Host is not a name of this server: the request's Host header "
+               "has an unknown host name. To allow it, start the server with "
+               "--http-name NAME";
     }
     /* Reject cross-site requests. But allow a link from another site to a
      * read-only route, because the linking page cannot see the response. */
@@ -280,8 +281,9 @@ static const char *check_cross_site(const struct http_request *request,
                "requests are rejected; use curl";
     }
     if (level == GUARD_WRITE_BY_GET && is_browser_without_origin(request)) {
-        return "this browser does not say whose page asks: the request could "
-               "be cross-site request forgery, so send it with curl instead";
+        return "this browser does not say whose page asks: the request has no "
+               "Origin header, so it could be cross-site request forgery; send "
+               "it with curl";
     }
     return NULL;
 }
@@ -308,8 +310,8 @@ static const char *check_body(struct http_request *request,
     *status = 400;
     request->body_bytes = -1;
     if (seen->lengths + seen->encodings > 1) {
-        return "the body has two lengths: send one Content-Length, or one "
-               "Transfer-Encoding";
+        return "the body has two lengths: the request has more than one "
+               "Content-Length or Transfer-Encoding header; send only one";
     }
     if (seen->encodings > 0) {
         if (strcasecmp(seen->encoding, "chunked") != 0) {
@@ -368,8 +370,8 @@ static const char *check_lines(const struct mg_request_info *info)
         const char *after_colon = name + strlen(name) + 1;
 
         if (name != line) {
-            return "each line of the head must end in CR LF: this request has "
-                   "a line that ends in LF alone";
+            return "each line of the head must end in CR LF: an HTTP header "
+                   "line ends in LF alone";
         }
         if (value > after_colon && *after_colon == 0) {
             return "there must be no blank before the colon of a header: "

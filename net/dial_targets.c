@@ -107,8 +107,8 @@ void net_set_targets(struct net *net, const struct net_target *targets,
 
     if (count > NET_MAX_PEERS) {
         net_log(net,
-                "not connecting to some peers count=%zu reason=\"these peers "
-                "exceed the limit on connections\"",
+                "not connecting to some peers count=%zu reason=\"there are "
+                "more peers than this server can connect to\"",
                 count - NET_MAX_PEERS);
         count = NET_MAX_PEERS;
     }

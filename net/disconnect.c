@@ -30,8 +30,8 @@ const char net_reason_key_required[] =
     "the peer requires a TLS key: copy the 'link KEY' lines from its secrets "
     "file to this server's";
 const char net_reason_wrong_port[] =
-    "not raftd's peer protocol: if this is the peer's HTTP address, use its "
-    "Raft address";
+    "the peer does not speak the Raft protocol: check that you gave its Raft "
+    "address, not HTTP";
 
 /* ---- Outbound connections ------------------------------------------------ */
 

@@ -18,7 +18,7 @@ enum { NET_LINK_INBOUND = -1 };
     "You may have given its HTTP address, not its Raft address"
 #define NET_LINK_NO_COMMON_KEY \
     "no TLS key in common. "   \
-    "Put the same 'link KEY' line in both servers' --secrets files"
+    "Copy the 'link' lines from one server's --secrets file to the other's"
 
 /* The operations of an encryption layer, such as TLS. Only the thread that owns
  * the struct net calls them. */

@@ -183,8 +183,8 @@ const char *net_peer_on_frame(struct net *net, struct net_peer *peer,
                               const struct frame *frame)
 {
     if (frame->type == FRAME_HELLO && frame->route.to == RAFT_NO_SERVER) {
-        return "the peer knows another server with this server's id: check for "
-               "a copied data directory";
+        return "the peer reports that this server's id is already in use: "
+               "check for a copied data directory";
     }
     if (frame->route.to == net->self.server_id) {
         if (frame->type == FRAME_HELLO) {

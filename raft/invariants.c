@@ -58,11 +58,12 @@ static void check_snapshot(const struct raft *r)
         "compaction deleted log entries that the snapshot does not cover");
     raft_assert_or(s->last_index <= r->last_applied,
                    "the snapshot covers entries that have not been applied");
-    raft_assert_or(raft_log_has(&r->log, s->last_index, s->last_term),
-                   "the log conflicts with the snapshot's last entry");
+    raft_assert_or(
+        raft_log_has(&r->log, s->last_index, s->last_term),
+        "the log has no entry with the snapshot's last index and term");
     raft_assert_or(
         s->config.index <= s->last_index,
-        "a snapshot's configuration must not be newer than its last entry");
+        "the snapshot's configuration index is above its last included index");
     raft_assert_or(r->receiving.bytes_stored <= r->receiving.file_bytes,
                    "received more bytes than the snapshot contains");
 }

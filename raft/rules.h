@@ -34,7 +34,7 @@ enum raft_rule_kind {
   X(ALL_1, "Fig2:ALL.1", ACT,   "Entries up to commit_index are applied to the state machine, in order.") \
   X(ALL_2, "Fig2:ALL.2", GUARD, "A server that sees a higher term in any message adopts that term and becomes a follower.") \
   X(FLW_1, "Fig2:FLW.1", ACT,   "A server responds to requests from candidates and leaders.") \
-  X(FLW_2, "Fig2:FLW.2", GUARD, "A follower that neither hears from a leader nor grants a vote for an election timeout becomes a candidate.") \
+  X(FLW_2, "Fig2:FLW.2", GUARD, "If an election timeout passes with no word from a leader and no vote granted, a follower becomes candidate.") \
   X(CND_1, "Fig2:CND.1", ACT,   "A candidate increments its term, votes for itself, resets its timer and sends RequestVote to all.") \
   X(CND_2, "Fig2:CND.2", GUARD, "A candidate becomes leader when, and only when, it has votes from a majority.") \
   X(CND_3, "Fig2:CND.3", ACT,   "A candidate that receives AppendEntries from the new leader becomes a follower.") \
@@ -42,7 +42,7 @@ enum raft_rule_kind {
   X(LDR_1, "Fig2:LDR.1", ACT,   "A leader sends heartbeats when it is elected, and repeats them to prevent election timeouts.") \
   X(LDR_2, "Fig2:LDR.2", ACT,   "A leader appends a client's command to its log.") \
   X(LDR_2A,"Fig2:LDR.2a",ACT,   "A leader responds to the client after applying the entry to its state machine.") \
-  X(LDR_3, "Fig2:LDR.3", GUARD, "If a follower lacks entries, the leader sends AppendEntries starting at its next_index.") \
+  X(LDR_3, "Fig2:LDR.3", GUARD, "If a follower lacks entries, the leader sends AppendEntries starting at that follower's next_index.") \
   X(LDR_3A,"Fig2:LDR.3a",ACT,   "When AppendEntries succeeds, the leader updates the follower's next_index and match_index.") \
   X(LDR_3B,"Fig2:LDR.3b",ACT,   "When AppendEntries fails because the logs differ, the leader lowers next_index and retries.") \
   X(LDR_4, "Fig2:LDR.4", GUARD, "A leader commits an entry only when a majority of the servers have stored it.") \
@@ -54,7 +54,7 @@ enum raft_rule_kind {
   X(RV_1,  "Fig2:RV.1",  GUARD, "RequestVote from an older term is rejected.") \
   X(RV_2,  "Fig2:RV.2",  GUARD, "A server grants its vote only if it has voted for no one else and the candidate's log is up to date.") \
   X(RT_1,  "Sec52:RT.1", ACT,   "Each election timeout is chosen at random.") \
-  X(BT_1,  "Sec53:BT.1", GUARD, "A rejection names the conflicting term, and the leader skips back over that whole term.") \
+  X(BT_1,  "Sec53:BT.1", GUARD, "An AppendEntries rejection names the conflicting term, and the leader moves next_index back past that term.") \
   X(UP_1,  "Sec541:UP.1",GUARD, "A candidate's log must be as up to date as the voter's: compare the last entries' terms, then the lengths.") \
   X(CM_1,  "Sec542:CM.1",GUARD, "A leader never commits an earlier term's entry by counting replicas.") \
   X(MB_1,  "Sec6:MB.1",  ACT,   "A server uses the latest configuration in its log, whether or not it is committed.") \
@@ -71,7 +71,7 @@ enum raft_rule_kind {
   X(SN_3,  "Sec7:SN.3",  ACT,   "For the first entry after a snapshot, prev_log_term is the snapshot's last_included_term.") \
   X(IS_1,  "Fig13:IS.1", GUARD, "InstallSnapshot from an older term is rejected.") \
   X(IS_2,  "Fig13:IS.2", GUARD, "Only the first chunk (offset 0) starts a new snapshot file.") \
-  X(IS_3,  "Fig13:IS.3", GUARD, "A chunk is written at its offset, but only if it directly follows the bytes already stored.") \
+  X(IS_3,  "Fig13:IS.3", GUARD, "A snapshot chunk is written at its file offset, but only if it directly follows the bytes already stored.") \
   X(IS_4,  "Fig13:IS.4", ACT,   "If a chunk is not the last, the follower replies and waits for more chunks.") \
   X(IS_5,  "Fig13:IS.5", GUARD, "A received snapshot replaces the follower's state only if it is newer than that state.") \
   X(IS_6,  "Fig13:IS.6", GUARD, "If the log contains the snapshot's last entry, the entries after it are retained.") \
@@ -88,7 +88,7 @@ enum raft_rule_kind {
   X(TR_3,  "D3.10:TR.3", ACT,   "A leadership transfer that takes longer than an election timeout is aborted.") \
   X(CQ_1,  "D6.2:CQ.1",  GUARD, "A leader that has not heard from a majority for an election timeout steps down (CheckQuorum).") \
   X(LS_1,  "D6.4:LS.1",  GUARD, "A leader serves reads without heartbeats only during a lease: a majority's promise to elect no one else.") \
-  X(LS_2,  "D6.4:LS.2",  ACT,   "A restarted server waits before voting, in case it had promised a leader a read lease. (Not in the paper.)") \
+  X(LS_2,  "D6.4:LS.2",  ACT,   "A restarted server waits before voting, because a leader's read lease may rely on it. (Not in the paper.)") \
   X(PV_1,  "D9.6:PV.1",  ACT,   "Before it increments its term, a server asks the others whether they would vote for it (PreVote).") \
   X(PV_2,  "D9.6:PV.2",  GUARD, "A server grants a PreVote only for a higher term and an up-to-date log, and never while saving a vote.") \
   X(PV_3,  "D9.6:PV.3",  GUARD, "A server starts the real election only after it has pre-votes from a majority.") \

@@ -53,7 +53,9 @@ static const char *check_secret(const struct secrets *secrets, const char *word,
     for (size_t i = 0; i < secrets->acl_count; i++) {
         is_new = is_new && strcmp(secrets->acl[i].token, word) != 0;
     }
-    return is_new ? NULL : "an earlier line has the same key or token";
+    return is_new ? NULL
+                  : "an earlier line of the secrets file has the same TLS key "
+                    "or access token";
 }
 
 static const char *parse_link(struct secrets *secrets, const char *key)
@@ -64,7 +66,8 @@ static const char *parse_link(struct secrets *secrets, const char *key)
         is_open ? NULL : check_secret(secrets, key, TLS_MIN_KEY_BYTES);
 
     if (links->count == TLS_MAX_KEYS) {
-        return "the file has more than 4 'link KEY' lines";
+        return "the secrets file has more than 4 TLS key lines ('link KEY'): "
+               "delete the unused ones";
     }
     if (error == NULL) {
         strcpy(links->keys[links->count++], is_open ? "" : key);

@@ -175,8 +175,8 @@ static void narrate_vote(const struct step *step)
          * (RV_1). */
         NARRATE(step, SENTENCE_MINOR,
                 "@ vote(s) for S%llu while in term %llu, although the request "
-                "is for term %llu. This is possible only because a Raft rule "
-                "that compares terms is disabled.",
+                "is for term %llu. This is possible only because the scenario "
+                "disables a Raft rule that compares terms.",
                 from, (ull)step->after->current_term, (ull)rv->asked_term);
     } else if (has_rule(step, RV_2, true)) {
         NARRATE(step, SENTENCE_MINOR, "@ vote(s) for S%llu in term %llu.", from,
@@ -196,14 +196,13 @@ static void narrate_vote(const struct step *step)
     } else if (has_rule(step, PV_2, false) &&
                rv->asked_term > step->after->current_term) {
         NARRATE(step, SENTENCE_MINOR,
-                "@ reject(s) S%llu's PreVote: a vote in the current election "
-                "is still being written to disk, and a new election would "
-                "interrupt that one.",
+                "@ reject(s) S%llu's PreVote: a new election must wait until "
+                "the vote already cast in this term is on disk.",
                 from);
     } else if (has_rule(step, RV_1, true) || has_rule(step, PV_2, false)) {
         NARRATE(step, SENTENCE_MINOR,
-                "@ reject(s) S%llu's %s for term %llu: term %llu has already "
-                "begun.",
+                "@ reject(s) S%llu's %s for term %llu as out of date: term "
+                "%llu has already begun.",
                 from, request, (ull)rv->asked_term,
                 (ull)step->after->current_term);
     } else if (has_rule(step, MB_8, true) && step->after->leader_id != 0) {
@@ -213,8 +212,9 @@ static void narrate_vote(const struct step *step)
                 from, request, (ull)step->after->leader_id);
     } else if (has_rule(step, MB_8, true)) {
         NARRATE(step, SENTENCE_MINOR,
-                "@ ignore(s) S%llu's %s: a leader may still be active.", from,
-                request);
+                "@ ignore(s) S%llu's %s: a leader may still be active, and an "
+                "election would disrupt it.",
+                from, request);
     }
 }
 
@@ -420,8 +420,8 @@ static void narrate_client_requests(const struct step *step)
     }
     if (has_rule(step, CL_5, false)) {
         NARRATE(step, SENTENCE_MINOR,
-                "@ delays the read: it has not yet committed an entry from its "
-                "term %llu.",
+                "@ delays the read: it has not yet committed an entry from the "
+                "current term (%llu).",
                 (ull)step->after->current_term);
     } else if (has_rule(step, LS_1, true)) {
         NARRATE(step, SENTENCE_MINOR,

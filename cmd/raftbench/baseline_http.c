@@ -108,7 +108,8 @@ bool baseline_http(struct baseline *c, struct empty_server *server,
         c->measured_ns = result->measured_ns;
     } else {
         snprintf(c->error, sizeof(c->error),
-                 "the load test against civetweb failed");
+                 "could not measure the speed of the HTTP library (civetweb): "
+                 "its load test failed");
     }
     if (result != NULL) {
         load_free(result);

@@ -91,8 +91,9 @@ static const struct option_spec specs[] = {
     {.name = "duration",
      .argument = "S",
      .group = load,
-     .help = "Measure for this many seconds. The hardware benchmarks "
-             "(--ceilings) default to 1 second each.",
+     .help =
+         "Measure for this many seconds. With --ceilings, which measures the "
+         "machine's own speed limits, the default is 1 second per measurement.",
      .type = OPTION_U32,
      .destination = &settings.duration_s,
      .default_text = "10",
@@ -189,9 +190,9 @@ static const struct option_spec specs[] = {
 
     {.name = "ceilings",
      .group = instead,
-     .help = "Measure the hardware and library speeds that limit any server on "
-             "this machine: fdatasync calls, loopback round trips, and "
-             "requests to an HTTP server (civetweb) that does no work.",
+     .help = "Measure this machine's speed limits. The measurements cover "
+             "fdatasync, loopback round trips, and an HTTP server (civetweb) "
+             "that does no work.",
      .type = OPTION_FLAG,
      .destination = &settings.ceilings,
      .default_text = "false"},
@@ -227,9 +228,9 @@ static const struct option_spec specs[] = {
     {.name = "since",
      .argument = "NS",
      .group = instead,
-     .help = "With --first-write, count the elapsed time from this moment "
-             "instead of from the start of raftbench. Give it in nanoseconds "
-             "since 1970 (`date +%s%N`).",
+     .help = "Make --first-write measure the time from NS, not from the start "
+             "of raftbench, until a write succeeds. NS is in nanoseconds since "
+             "1970 (`date +%s%N`).",
      .type = OPTION_STRING,
      .destination = &settings.since},
     {.name = "free-ports",
@@ -267,8 +268,8 @@ static const struct option_spec specs[] = {
     {.name = "label",
      .argument = "TEXT",
      .group = output,
-     .help = "Use TEXT as the name of the result row that a load test or "
-             "--figure prints.",
+     .help = "Name the row of results TEXT. This applies to a load test, and "
+             "to a measurement given with --figure.",
      .type = OPTION_STRING,
      .destination = &settings.label},
     {.name = "json",

@@ -383,8 +383,8 @@ static int report_no_response(const struct ctl *c, const struct call *call)
 
     if (may_have_happened) {
         return ctl_fail(c, CTL_OUTCOME_UNKNOWN,
-                        "no response: the change may or may not happen; to "
-                        "find out, run \"raftctl %s\"",
+                        "no response: the change that you requested may or may "
+                        "not happen; to find out, run \"raftctl %s\"",
                         call->retries ? "get" : "member");
     }
     return ctl_fail(c, CTL_NO_LEADER,

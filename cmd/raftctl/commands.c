@@ -17,7 +17,7 @@
     "Commands:\n"                                                             \
     "  status                 show each member's role, term and progress\n"   \
     "  why                    explain what the cluster is waiting for\n"      \
-    "  why INDEX              explain why this log entry is uncommitted\n"    \
+    "  why INDEX              show what log entry INDEX is waiting for\n"     \
     "  log FILE...            print the entries in a server's log-* files\n"  \
     "  member                 list the members with IDs and addresses\n"      \
     "  member add HOST:PORT   add the server with this Raft address\n"        \
@@ -40,8 +40,8 @@
     "\n"                                                                  \
     "Exit status:\n"                                                      \
     "  0   success\n"                                                     \
-    "  1   a key or member was not found, or a local operation failed,\n" \
-    "      or status --check found a problem\n"                           \
+    "  1   a key or member was not found, or a local operation failed;\n" \
+    "      status --check also exits with 1 if it finds a problem\n"      \
     "  2   invalid command line\n"                                        \
     "  3   no server responded, or the cluster has no leader\n"           \
     "  4   unknown outcome: the request may or may not take effect\n"     \

@@ -324,8 +324,8 @@ static int write_entries(const struct import *import)
         if (status != CTL_OK && e != import->entries) {
             return fail_in_entry(
                 import, e, CTL_OUTCOME_UNKNOWN, "the import stopped here",
-                "the keys that come before this one in the file were stored in "
-                "the cluster. It is safe to import the whole file again");
+                "all earlier entries of the file were stored in the cluster. "
+                "It is safe to import the whole file again");
         }
     }
     return status;

@@ -202,8 +202,9 @@ static const char *describe_loss(enum lock_state state)
 {
     switch (state) {
     case LOCK_FREE:
-        return "raftctl no longer holds the lock. Either raftctl's session "
-               "ended, or another client released or deleted the lock";
+        return "raftctl no longer holds the lock. Either the session that "
+               "raftctl created for the lock expired or was destroyed, or "
+               "another client released or deleted the lock";
     case LOCK_TAKEN:
         return "another session now holds the lock";
     case LOCK_NO_SESSION:
@@ -277,8 +278,8 @@ static void stop_renewer(struct renewer *renewer)
 
 static const char lease_expired[] = "raftctl could not renew the lock in time";
 static const char was_suspended[] =
-    "raftctl was suspended for too long to renew the lock; a longer --ttl "
-    "allows longer suspensions";
+    "raftctl was suspended (for example by Ctrl-Z), so it missed the deadline "
+    "for renewing the lock; a longer --ttl allows longer suspensions";
 
 /* Waits until the user's command has finished or must be terminated. Returns
  * NULL if we still hold the lock, and otherwise the reason why it was lost. */
@@ -324,8 +325,8 @@ static const char *wait_for_survivors(const struct ctl *c, struct job *job,
         return NULL;
     }
     (void)ctl_fail(c, CTL_OK,
-                   "some processes of %s cannot be killed: keeping the lock "
-                   "until they exit",
+                   "the command %s left processes running that cannot be "
+                   "killed: keeping the lock until they exit",
                    c->command[0]);
     while (!job_is_gone(job)) {
         if (renewer->loss != NULL) {
@@ -426,12 +427,12 @@ static void release_after_job(const struct ctl *c, struct lock *lock)
                        "instead: %s",
                        lock->key, lock->error);
     } else if (lock->state == LOCK_OURS && lock->holds_data) {
-        (void)ctl_fail(c, CTL_OK,
-                       "a client stored data in the key %s while raftctl was "
-                       "using that key as a lock. The lock was released, but "
-                       "the key cannot be locked again while it holds data. "
-                       "Use separate keys for locks and data",
-                       lock->key);
+        (void)ctl_fail(
+            c, CTL_OK,
+            "raftctl released the lock %s, but a client has stored data in "
+            "that key. Locking it again would overwrite the data, so raftctl "
+            "will refuse. Use separate keys for locks and data",
+            lock->key);
     }
 }
 

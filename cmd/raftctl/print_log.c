@@ -53,16 +53,16 @@ static int print_records(const struct ctl *c, const char *path,
     fprintf(c->out, "%s: segment %" PRIu32 ", starting at index %" PRIu64 "\n",
             path, reader->header.number, first);
     if (reader->header.is_reset) {
-        fputs("A snapshot replaced the whole log before this file, so older "
-              "log files are obsolete.\n",
+        fputs("The log restarts here after a snapshot, so all lower-numbered "
+              "segments are obsolete.\n",
               c->out);
     }
     fprintf(c->out, "%*s %6s  %s\n", width, "INDEX", "TERM", "ENTRY");
     while (segment_reader_has_next(reader, &record)) {
         if (record.type == RECORD_TRUNCATE) {
             fprintf(c->out,
-                    "%*" PRIu64 "         truncation: this entry and all later "
-                    "ones were deleted\n",
+                    "%*" PRIu64 "         truncation: the entries from this "
+                    "index on were deleted\n",
                     width, record.index);
         } else if (record.type == RECORD_ENTRY) {
             fprintf(c->out, "%*" PRIu64 " %6" PRIu64 "  ", width, record.index,

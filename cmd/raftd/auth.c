@@ -30,11 +30,12 @@ static bool read_file(struct raftd *raftd, char *reason, size_t bytes)
     }
     if (new.acl_count > 0 && new.key_count == 0 &&
         !endpoint_is_loopback(options->server.raft_listen)) {
-        snprintf(reason, bytes,
-                 "%s has client access tokens but no TLS key, so anyone who "
-                 "can reach the Raft address %s could steal the tokens. Add "
-                 "the \"link KEY\" line that raftd --new-secrets prints",
-                 options->secrets, options->server.raft_listen);
+        snprintf(
+            reason, bytes,
+            "%s has client access tokens but no TLS key, so anyone could pose "
+            "as a server at the Raft address %s and steal the tokens. Add the "
+            "TLS key line (\"link KEY\") that raftd --new-secrets prints",
+            options->secrets, options->server.raft_listen);
         return false;
     }
     raftd->auth.secrets = new;
@@ -56,9 +57,10 @@ static void warn_if_insecure(const struct raftd *raftd)
                             "does not end with a newline");
     }
     if (secrets->key_count > 0 && secrets->key_count < secrets->links.count) {
-        log_event(LOG_WARN, "the line 'link open' in the --secrets file lets "
-                            "servers connect without a key: delete that line "
-                            "once every server's file has the 'link KEY' line");
+        log_event(
+            LOG_WARN,
+            "the line 'link open' in the --secrets file lets servers connect "
+            "without a key: delete that line once every server has a TLS key");
     }
 }
 
@@ -164,6 +166,8 @@ void auth_poll(struct raftd *raftd)
         server_fail(
             EXIT_CONFIG,
             "secrets: reload failed, so the previous secrets stay in effect",
-            reason, "fix the file; it is reloaded automatically");
+            reason,
+            "correct this error in the --secrets file; raftd reloads the file "
+            "automatically");
     }
 }

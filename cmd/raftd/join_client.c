@@ -315,7 +315,7 @@ int join_client_start(struct join_client *join_client)
               atomic_load(&join_client->probe_cluster_id) == 0
                   ? "asking to join a cluster"
                   : "checking whether another server restored the same backup, "
-                    "which would create two separate clusters");
+                    "because each restore creates a separate cluster");
     log_text(&line, "asked", join_client->addresses);
     log_text(&line, "as", join_client->name);
     log_text(&line, "raft", join_client->raft_address);

@@ -21,15 +21,16 @@ const struct server_advice raftd_advice = {
     .to_bootstrap = "start this server with -bootstrap",
     .to_join = "start this server with -join HOST:PORT (a member's HTTP "
                "address), or add it with PUT /cluster",
-    .to_add = "To add this server to that cluster, send PUT /cluster to one of "
-              "its members",
+    .to_add = "To add this server to the existing cluster, send PUT /cluster "
+              "to one of its members",
     .join_flag = "-join",
     .force_option = "?force",
     .corrupt = "the data directory is corrupt",
-    .to_recover = "if a majority of the voters still have their data, add this "
-                  "server again with an empty directory, never with an older "
-                  "copy (docs/membership.md). Otherwise, run raftd "
-                  "--force-new-cluster to see what can be recovered",
+    .to_recover =
+        "if a majority of the voters still have their data, empty this "
+        "server's data directory and add the server to the cluster again; "
+        "never use an older copy of the directory (docs/membership.md). "
+        "Otherwise, run raftd --force-new-cluster to see what can be recovered",
     .if_majority_lost = "",
     .too_few_threads = "cannot start enough threads: raise the system's limit "
                        "on threads, or lower --http-workers"};
@@ -164,11 +165,10 @@ static void log_ignored_flags(const struct raftd *raftd)
 
     if (options->bootstrap_requested || options->server.peer_count > 0 ||
         (options->server.join[0] != '\0' && !raftd->join_client.started)) {
-        log_event(
-            LOG_INFO,
-            "the data directory already belongs to a cluster; "
-            "the server stays in that cluster, and uses --join and --peers "
-            "only to find the other members. --bootstrap is ignored");
+        log_event(LOG_INFO,
+                  "the data directory already belongs to a cluster; the server "
+                  "stays in that cluster, so --bootstrap is ignored. --join "
+                  "and --peers only help it find the other members");
     }
 }
 

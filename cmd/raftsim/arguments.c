@@ -123,9 +123,11 @@ static void fill_specs(struct option_spec specs[SPEC_COUNT],
         {.name = "up-to",
          .argument = "TOPIC",
          .group = "Searches",
-         .help = "With --random: limit the features tested. `logs` tests "
-                 "elections and log replication, `snapshots` adds snapshots, "
-                 "`members` adds membership changes, and `all` adds the rest.",
+         .help = "With --random: limit the features tested. Each level "
+                 "includes the previous ones: `logs` tests elections and log "
+                 "replication, `snapshots` adds snapshots, `members` adds "
+                 "membership changes, and `all` adds PreVote, CheckQuorum, "
+                 "leases and leadership transfers.",
          .type = OPTION_ENUM,
          .destination = &arguments->up_to,
          .choices = levels,
@@ -165,11 +167,12 @@ static const struct option_program raftsim = {
     .name = "raftsim",
     .synopsis = "[OPTIONS] FILE... | --replay DIRECTORY... | --random | "
                 "--explore | --worlds",
-    .about = "Runs scenarios on real Raft servers with a simulated network, "
-             "disks and clocks. On a terminal, you can step forward and "
-             "backward through one FILE and see which rules of the Raft paper "
-             "fire. raftsim checks the paper's safety properties (Figure 3) "
-             "after every step, and can search for runs that violate them.",
+    .about =
+        "Runs the real Raft code with a simulated network, disks and clocks. "
+        "Each FILE is a scenario. On a terminal, you can step forward and "
+        "backward through a scenario and see which rules of the Raft paper "
+        "apply. raftsim checks the paper's safety properties (Figure 3) after "
+        "every step, and can search for runs that violate them.",
     .notes = "In the terminal UI, press h to list the keys. Without a FILE, "
              "the terminal UI\n"
              "starts a new scenario.\n\n"
@@ -208,9 +211,8 @@ static const char *find_conflict(const struct arguments *arguments,
     } conflict[] = {
         {cluster_plugin != NULL &&
              (arguments->explore || arguments->worlds || arguments->replay),
-         "this program tests the state machine passed to trial_main(), so it "
-         "does not support --explore, --worlds or --replay; use --random or a "
-         "scenario file"},
+         "--explore, --worlds and --replay cannot test your own state machine; "
+         "use --random or a scenario file"},
         {mode_count > 1, "choose only one mode: playing scenario files, "
                          "--random, --explore or --worlds"},
         {given->seeds && !arguments->random, "--seeds requires --random"},
@@ -232,7 +234,8 @@ static const char *find_conflict(const struct arguments *arguments,
         {mode_count == 0 && !arguments->use_tui,
          "name a scenario file to run, or use --random or --explore"},
         {is_export_format(arguments) && arguments->check,
-         "--check prints no transcript, so omit --format"},
+         "--format has no effect with --check, which prints only the result; "
+         "omit one of them"},
         {is_export_format(arguments) && arguments->file_count > 1,
          "only --format text accepts more than one scenario file"},
     };

@@ -236,24 +236,24 @@ static void compare_output(struct plugin_state *plugin_state, size_t copy_index,
     } else if (output.hash != expected->hash && loaded > 0) {
         checker_fail(
             plugin_state->checker, "incomplete snapshot",
-            "S%zu loaded a snapshot at entry %llu. At entry %llu, your "
-            "callback %s gave \"%.40s\" on that server but \"%.40s\" on "
-            "another. Check that save() and load() keep every field.%s",
+            "S%zu diverged after loading the snapshot of entry %llu: at entry "
+            "%llu, your %s returned \"%.40s\" instead of \"%.40s\". Check that "
+            "save() and load() keep every field.%s",
             copy_index + 1, (ull)loaded, (ull)index, callbacks[callback],
             output.text, expected->text,
             current_trial->machine->hold ? " Also check hold()." : "");
     } else if (output.hash != expected->hash) {
         checker_fail(
             plugin_state->checker, "nondeterministic result",
-            "at entry %llu, %s gave \"%.40s\" on one replica but \"%.40s\" on "
-            "another. %s",
+            "at entry %llu, your %s returned \"%.40s\" on one replica but "
+            "\"%.40s\" on another. %s",
             (ull)index, callbacks[callback], expected->text, output.text,
             copy_index == COPY_READ ? "Does read() or wrong() change the state?"
             : copy_index == COPY_SECOND
-                ? "Does your code depend on a clock, a static variable or a "
-                  "memory address?"
-                : "Does your code use a write's buffer after apply() ends, use "
-                  "a clock or static variable, or change state in save()?");
+                ? "Results must not depend on a clock, a static variable or a "
+                  "pointer's value."
+                : "Likely causes: a kept pointer to apply()'s input; a clock "
+                  "or static variable; save() changing the state.");
     }
 }
 
@@ -302,11 +302,11 @@ static void check_reads(struct plugin_state *plugin_state, size_t copy_index,
 
         end_read_only_call(plugin_state, user_state, check_unchanged);
         if (wrong != NULL && copy_index == COPY_READ) {
-            checker_fail(plugin_state->checker, output.text,
-                         "your invariant check (the .wrong callback) failed "
-                         "after entry %llu. Only apply() had changed this "
-                         "state, so look for the bug there",
-                         (ull)index);
+            checker_fail(
+                plugin_state->checker, output.text,
+                "your invariant check, wrong(), failed after entry %llu. No "
+                "snapshot was involved, so look for the bug in apply()",
+                (ull)index);
         }
         compare_output(plugin_state, copy_index, index, OUTPUT_WRONG, output);
     }
@@ -344,9 +344,9 @@ static void apply(struct plugin_state *plugin_state, size_t copy_index,
     memset(command_buffer, 'A' + (int)copy_index, command->count - 1);
     if (rand() != first_rand) { /* NOLINT */
         checker_fail(plugin_state->checker, "rand() in apply()",
-                     "applying entry %llu called rand(), which gives each "
-                     "server a different number. Generate the number "
-                     "beforehand and include it in the write",
+                     "at entry %llu, your apply() called rand(), which gives "
+                     "each server a different number. Let the client generate "
+                     "the number and include it in the write",
                      (ull)index);
     }
     compare_output(plugin_state, copy_index, index, OUTPUT_APPLY,
@@ -547,7 +547,7 @@ static void on_crashed(struct cluster *cluster)
         snprintf(property, sizeof(property), "a crash in %s",
                  cluster->plugin_state->running_callback);
         checker_fail(cluster->checker, property,
-                     "replay the failing scenario in a debugger.%s",
+                     "debug it by replaying the failing scenario.%s",
                      current_trial->machine->save == NULL
                          ? " If your state has pointers, snapshots need your "
                            "own save() and load() callbacks."

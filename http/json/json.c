@@ -45,8 +45,8 @@ static bool names_differ(const cJSON *object, struct json_error *error)
     free(names);
     if (!differ) {
         *error = (struct json_error){400,
-                                     "one object has a name twice: remove the "
-                                     "duplicate field from the JSON body",
+                                     "one object has a name twice: the JSON "
+                                     "body has a duplicate field; remove it",
                                      NULL};
     }
     return differ;

@@ -98,14 +98,16 @@ const char *json_format_error(const struct json_error *error,
         (void)json_excerpt(at, (size_t)(end - at), start);
     }
     if (at == first) {
-        (void)snprintf(text, JSON_ERROR_BYTES,
-                       "the body must be JSON: it begins with %s%s%s",
-                       describe_lookalike(at), start, shell_advice(first, at));
+        (void)snprintf(
+            text, JSON_ERROR_BYTES,
+            "the body must be JSON: your request's body begins with %s%s%s",
+            describe_lookalike(at), start, shell_advice(first, at));
     } else {
-        (void)snprintf(text, JSON_ERROR_BYTES,
-                       "%s: at byte %zu, the body has %s%s%s", error->reason,
-                       (size_t)(at - bytes) + 1, describe_lookalike(at), start,
-                       shell_advice(first, at));
+        (void)snprintf(
+            text, JSON_ERROR_BYTES,
+            "%s: the error is at byte %zu, where the body has %s%s%s",
+            error->reason, (size_t)(at - bytes) + 1, describe_lookalike(at),
+            start, shell_advice(first, at));
     }
     return text;
 }

@@ -95,8 +95,8 @@ static void explain_majority(struct report *report, enum raft_rule rule,
         }
         if (votes.yes < votes.majority) {
             add_reason(report, rule,
-                       "%s: the count is %zu of %zu voters%s, but a majority "
-                       "is %zu; missing: %s",
+                       "%s: it has only %zu of %zu voters%s, and needs %zu; "
+                       "missing: %s",
                        what, votes.yes, votes.voters,
                        config->is_joint ? sets[of_new] : "", votes.majority,
                        missing);

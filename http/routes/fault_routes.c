@@ -162,9 +162,9 @@ int lab_put(struct http_request *request)
         return respond_error(
             request, 400,
             "the body must be like "
-            "{\"cut\":[\"node2\"],\"disk_ms\":200,\"paused\":false}. That "
-            "example disconnects this server from node2, delays its disk by "
-            "200 ms (at most 60000), and does not pause it");
+            "{\"cut\":[\"node2\"],\"disk_ms\":200,\"paused\":false}. In that "
+            "example, this server is disconnected from node2, has a disk delay "
+            "of 200 ms (at most 60000), and is not paused");
     }
     for (size_t i = 0; i < RAFT_MAX_SLOTS; i++) {
         atomic_store(&lab->blocked_peers[i], blocked_peers[i]);

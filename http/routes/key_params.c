@@ -18,8 +18,8 @@ int key_decode(struct http_request *request, const char *from, size_t bytes,
     case URL_BAD_ESCAPE:
         return respond_error(
             request, 400,
-            "a % in the key without two hexadecimal digits: each % must be "
-            "followed by two hexadecimal digits; write a literal % as %25");
+            "a % in the key without two hexadecimal digits: the key's "
+            "percent-encoding is invalid; write a literal % as %25");
     case URL_NUL:
         return respond_error(request, 400,
                              "a key cannot hold a zero byte (%00)");

@@ -124,8 +124,8 @@ void membership_change(struct http_request *request,
     if (result->outcome == REQUEST_UNKNOWN && result->reason[0] == 0) {
         (void)snprintf(
             result->reason, sizeof(result->reason),
-            "not done in time, it may go on: the membership change may still "
-            "complete. Check GET /cluster; it is safe to retry");
+            "not done in time, it may go on: the membership change timed out, "
+            "but may still complete. Check GET /cluster; it is safe to retry");
     }
 }
 
@@ -234,9 +234,10 @@ int membership_remove(struct http_request *request, const char *name)
         /* The leadership check timed out, so the removal was never submitted.
          * Tell the client that nothing was done. */
         result.outcome = REQUEST_BUSY;
-        (void)snprintf(result.reason, sizeof(result.reason),
-                       "no answer in time: this server could not confirm who "
-                       "the leader is, so nothing was done; try again");
+        (void)snprintf(
+            result.reason, sizeof(result.reason),
+            "no answer in time: the leadership check before removing a member "
+            "timed out, so nothing was done; try again");
     }
     if (result.outcome == REQUEST_DONE) {
         const enum member_lookup found =

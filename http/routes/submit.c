@@ -136,9 +136,10 @@ static void warn_of_ttl(const struct http_request *request)
     if (request->query != NULL && http->settings.warn != NULL &&
         url_find_parameter(request->query, "ttl", &value, &bytes) > 0 &&
         !atomic_exchange(&http->warned_of_ttl, true)) {
-        http->settings.warn("?ttl= is ignored, so the key will not expire: to "
-                            "make a key expire, attach it to a session that "
-                            "has a TTL (see docs/http-api.md)");
+        http->settings.warn(
+            "?ttl= is ignored, so the key will not expire: keys have no TTL of "
+            "their own. Attach the key to a session (a lease) that has a TTL "
+            "(see docs/http-api.md)");
     }
 }
 
@@ -163,8 +164,7 @@ int submit_command(struct http_request *request, struct kv_command command,
             request, 400,
             "Idempotency-Key is SESSION:NUMBER, with a session of PUT "
             "/v1/session/create and a number from 1: the header is malformed. "
-            "Create a session first, then send its id, a colon, and the "
-            "write's sequence number");
+            "Send a session id, a colon, and the write's sequence number");
     }
     const int status = encode_and_submit(request, &command, &result);
 
@@ -174,16 +174,16 @@ int submit_command(struct http_request *request, struct kv_command command,
     *outcome = (struct kv_outcome){result.result, result.index};
     switch (result.result) {
     case KV_SESSION_ENDED:
-        return respond_error(request, 409,
-                             "the session of Idempotency-Key has ended: "
-                             "nothing was done. Create a new session, and put "
-                             "its id in the Idempotency-Key header");
-    case KV_STALE_SEQUENCE:
         return respond_error(
             request, 409,
-            "this session has used a higher number since: this write was not "
-            "applied now, because a write with a higher sequence number in its "
-            "Idempotency-Key header has already been applied");
+            "the session of Idempotency-Key has ended: the session named in "
+            "that header no longer exists, so nothing was done. Create a new "
+            "session and use its id");
+    case KV_STALE_SEQUENCE:
+        return respond_error(request, 409,
+                             "this session has used a higher number since: the "
+                             "sequence number in the Idempotency-Key header is "
+                             "out of date, so the write was not applied now");
     default:
         break;
     }

@@ -275,10 +275,11 @@ static bool admit(struct calls *calls, struct call *call)
                      "this server was stopped");
     } else if (call->waiter == NULL &&
                calls->uncollected == REPLICA_MAX_CALLS) {
-        error_format(last_error(), REPLICA_ERROR_BUSY,
-                     "%d calls are in flight; collect their results with "
-                     "replica_next_event() before starting more",
-                     REPLICA_MAX_CALLS);
+        error_format(
+            last_error(), REPLICA_ERROR_BUSY,
+            "%d asynchronous library calls are in flight; collect their "
+            "results with replica_next_event() before starting more",
+            REPLICA_MAX_CALLS);
     } else {
         calls->uncollected += call->waiter == NULL;
         move_call(call, &calls->backlog);

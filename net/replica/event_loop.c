@@ -40,7 +40,9 @@ static void advance_clock(struct server *server)
     if (elapsed > max_ticks) {
         struct log_line line;
 
-        log_begin(&line, LOG_WARN, "this process was paused or overloaded");
+        log_begin(&line, LOG_WARN,
+                  "this process was paused or overloaded for longer than an "
+                  "election timeout");
         log_u64(&line, "ms", elapsed * TICK_MS);
         log_end(&line);
     }

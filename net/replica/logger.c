@@ -329,7 +329,9 @@ static bool report_dropped(uint64_t count)
     snprintf(message, sizeof(message), "dropped %" PRIu64 " line%s", count,
              count == 1 ? "" : "s");
     log_begin(&line, LOG_WARN, message);
-    log_text(&line, "reason", "stderr did not accept the log lines in time");
+    log_text(
+        &line, "reason",
+        "stderr was too slow or not writable, so these log lines were lost");
     finish_line(&line);
     return write_line(line.text, line.used);
 }

@@ -29,17 +29,18 @@ static const struct server_advice library_advice = {
     .to_bootstrap = "set .servers",
     .to_join =
         "add this server by calling replica_add() on a member of the cluster",
-    .to_add = "To add this server to that cluster, call replica_add() on one "
-              "of its members",
+    .to_add = "To add this server to the existing cluster, have a member call "
+              "replica_add()",
     .corrupt = "the data directory is corrupt or was written by a different "
                "build of this program",
     .to_recover =
-        "if another build wrote this data, run that build. If the data is "
-        "corrupt and a majority of the servers work, restart this server with "
-        "an empty directory and call replica_add() on a working server",
-    .if_majority_lost = "; if a majority of the servers lost their data, use "
-                        "replica_force_new_cluster() on a surviving server",
-    .too_few_threads = "too few threads: raise the system's limit on threads"};
+        "if another build wrote this data, run that build. Otherwise, if a "
+        "majority of the servers work, restart this server with an empty "
+        "directory. Then have a working server add it with replica_add()",
+    .if_majority_lost = "; if a majority of the servers lost their data, call "
+                        "replica_force_new_cluster() on one that did not",
+    .too_few_threads =
+        "cannot start enough threads: raise the system's limit on threads"};
 
 const char *replica_address_parse(const char *text, size_t length,
                                   char address[ADDRESS_BYTES])
@@ -86,7 +87,7 @@ static bool parse_addresses(const char *address, const char *listen_address,
     }
     if (!endpoint_parse(text, &endpoint) || endpoint.port == 0) {
         return reject_setting(reason, setting, text,
-                              "is not host:port with a nonzero port");
+                              "must be host:port, and the port must not be 0");
     }
     if (!endpoint_resolve(&endpoint, to->raft_listen)) {
         return reject_setting(reason, setting, text,
@@ -183,9 +184,9 @@ static const char *check_required(const struct replica_settings *from)
                ? "the state machine must have both save() and load(), or "
                  "neither"
            : m->save == NULL && (m->clear != NULL || m->hold != NULL)
-               ? "struct replica_machine sets .clear or .hold, so its state "
-                 "owns memory that cannot be saved byte for byte: set .save "
-                 "and .load too"
+               ? "a state machine with a clear() or hold() callback must also "
+                 "have save() and load(): those callbacks imply pointers in "
+                 "the state, which a snapshot cannot copy"
            : (from->http == NULL) != (from->http_address == NULL)
                ? "set both http and http_address, or neither"
            : strlen(from->directory) >= MAX_DIRECTORY_BYTES

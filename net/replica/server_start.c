@@ -64,12 +64,12 @@ static int check_machine_name(struct server *server)
     }
     if (!machine_name_fits_directory(options->machine_name, server->storage,
                                      options->directory, &error)) {
-        return server_fail(EXIT_CORRUPT,
-                           "the data directory belongs to another program",
-                           error.text,
-                           "in struct replica_settings, set .directory to this "
-                           "program's own data directory, or .machine_name to "
-                           "the name that the data was saved under");
+        return server_fail(
+            EXIT_CORRUPT, "the data directory belongs to another program",
+            error.text,
+            "in struct replica_settings, set .directory to this program's own "
+            "data directory, or set .machine_name to the name of the state "
+            "machine that wrote the data");
     }
     return 0;
 }

@@ -57,7 +57,7 @@ static void print_message(const struct message *m)
 {
     printf("  S%d -> S%d, term %d: ", m->from, m->to, m->term);
     if (m->type == REQUEST_VOTE) {
-        printf("RequestVote, my log ends at entry %d (term %d)",
+        printf("RequestVote: my log ends at entry %d (term %d)",
                m->last_log_index, m->last_log_term);
     } else if (m->type == REQUEST_VOTE_REPLY) {
         printf("vote %s", m->vote_granted ? "granted" : "denied");
@@ -163,7 +163,7 @@ int main(void)
 
     puts("7. Log repair. S2 crashes, S1 restarts, and S3 is elected.");
     puts("   Leader S3 lowers nextIndex for S1 until the two logs match.");
-    puts("   S3 then replaces S1's uncommitted x=20 with its own entry.");
+    puts("   S1's uncommitted x=20 is replaced by x=30 from S3's log.");
     crash(2);
     boot(1);
     on_election_timeout(&servers[3]);
@@ -171,7 +171,7 @@ int main(void)
 
     puts("8. S3, the new leader, cannot yet tell that x=30 is committed.");
     puts("   S3 must first commit an entry of its own term (section 5.4.2).");
-    puts("   A client sends x=40. Committing x=40 also commits x=30.");
+    puts("   A client sends x=40. Committing it commits the earlier x=30.");
     on_client_command(&servers[3], 40);
     run_network();
     return 0;

@@ -219,8 +219,8 @@ int storage_switch_cluster(struct storage *s, uint64_t cluster_id,
      * that we just left. Marking the storage as failed blocks all further
      * writes to them. */
     (void)fail_io(&left, &s->disk, "",
-                  "the open log belongs to a cluster that this server has "
-                  "left: call storage_close(), then storage_open()",
+                  "this storage handle still refers to the cluster that the "
+                  "server has left: call storage_close(), then storage_open()",
                   ESTALE);
     (void)storage_failed(s, &left);
     return 0;
@@ -242,9 +242,9 @@ int identity_check_not_forcing(const struct storage *s,
     error->errno_value = 0;
     (void)snprintf(
         error->text, sizeof(error->text),
-        "%.300s: an earlier attempt to force a new cluster was interrupted. "
-        "Run raftd --force-new-cluster again. If the directory belongs to your "
-        "own program, call replica_force_new_cluster() again instead",
+        "%.300s: an earlier attempt to force a new cluster was interrupted. To "
+        "finish that recovery, run raftd --force-new-cluster again, or call "
+        "replica_force_new_cluster() again if you use the library",
         s->disk.path);
     return -1;
 }

@@ -102,9 +102,9 @@ static int read_open_block(const struct disk *d, const struct disk_file *file,
         return -1;
     }
     if (size != BLOCK_BYTES) {
-        return fail_corrupt(error, d, file->name,
-                            size < BLOCK_BYTES ? size : BLOCK_BYTES,
-                            "the file must be 64 bytes long");
+        return fail_corrupt(
+            error, d, file->name, size < BLOCK_BYTES ? size : BLOCK_BYTES,
+            "this file has the wrong size: it must be 64 bytes long");
     }
     if (disk_read(d, file, block, BLOCK_BYTES, 0, error) != 0) {
         return -1;

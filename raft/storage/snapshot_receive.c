@@ -29,12 +29,11 @@ int snapshot_check_space(const struct storage *s,
     }
     error->problem = STORAGE_EIO;
     error->errno_value = ENOSPC;
-    (void)snprintf(
-        error->text, sizeof(error->text),
-        "%.300s: receiving a snapshot of %llu bytes needs %llu bytes of disk "
-        "space, including a margin for the log, but only %lld are free",
-        d.path, (unsigned long long)metadata->byte_count,
-        (unsigned long long)needed, (long long)free_space);
+    (void)snprintf(error->text, sizeof(error->text),
+                   "%.300s: not enough disk space to receive a snapshot of "
+                   "%llu bytes: %llu bytes must be free, but only %lld are",
+                   d.path, (unsigned long long)metadata->byte_count,
+                   (unsigned long long)needed, (long long)free_space);
     return -1;
 }
 
@@ -73,11 +72,10 @@ snapshot_file_reread(struct snapshot_file_writer *w,
         return NULL;
     }
     if (!w->is_received) {
-        (void)fail_io(
-            error, &w->disk, w->file.name,
-            "snapshot_file_reread() reads back a snapshot received from a "
-            "leader, but the caller passed a snapshot that this server created",
-            EINVAL);
+        (void)fail_io(error, &w->disk, w->file.name,
+                      "snapshot_file_reread() accepts only a snapshot received "
+                      "from a leader, not one that this server created",
+                      EINVAL);
         return NULL;
     }
     return snapshot_check_received(w, error) == 0

@@ -225,11 +225,11 @@ static int check_rewritten(const struct snapshot_file_writer *w,
     if (!w->is_rewritten || w->metadata.checksum == w->rewritten_checksum) {
         return 0;
     }
-    return fail_corrupt(error, &w->disk, w->file.name, 0,
-                        "cannot repair the corrupt snapshot: a copy rebuilt "
-                        "from the state machine has a different checksum. Only "
-                        "a snapshot at a higher log index can replace the "
-                        "file, so write any key and then take a snapshot");
+    return fail_corrupt(
+        error, &w->disk, w->file.name, 0,
+        "cannot repair the corrupt snapshot: a copy rebuilt from the state "
+        "machine has a different checksum. To replace the file, write any key "
+        "to advance the log index, and then take a snapshot");
 }
 
 /* Gives the snapshot file its final name, and deletes older snapshots.

@@ -182,7 +182,7 @@ static int fail_missing_entries(struct storage *s, uint32_t number,
         (void)snprintf(
             error->text + length, sizeof(error->text) - length,
             "; the entries before index %llu cannot be loaded, because this "
-            "server's only copy of them was in that corrupt snapshot file",
+            "server's only copy of them was in the corrupt snapshot",
             (unsigned long long)header->first_index);
         return -1;
     }

@@ -25,10 +25,10 @@ start_stranger 2
 request -XPUT "http://${http[1]}/cluster" -d "$(members_of 1 2)"
 same "who refuses is not joined" "$status" 502
 like "and it is said why" "$body" \
-    "*\"${raft[2]} was invited and stays blank: that server did not accept the request to join, so it was not added. If it has a --peers setting, check that the setting lists this cluster's leader\"*"
+    "*\"${raft[2]} was invited and stays blank: that server did not accept the request to join, so it was not added. If it has a --peers setting, check that this cluster's leader is listed there\"*"
 wait_until 10 only_node_1 || fail "it stays a learner: $(members)"
 like "its own log says so" \
-    "$(grep -c 'refused to join a cluster: .* --peers setting does not list' "${log[2]}")" "[1-9]*"
+    "$(grep -c 'refused to join a cluster: .* is not listed in the --peers setting' "${log[2]}")" "[1-9]*"
 request "http://${http[2]}/readyz"
 like "it is blank" "$status:$body" "503:blank: *"
 

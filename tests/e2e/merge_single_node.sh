@@ -29,8 +29,7 @@ for list in "$(members_of 1 2)" "$(members_of 1)"; do
     same "node 2 by another address: $body" "$status" 502
     echo "$body" >>"$work/refused"
 done
-like "twice in the list" "$(<"$work/refused")" "*\"$otherwise is a server that the list names already: \
-list each server only once\"*"
+like "twice in the list" "$(<"$work/refused")" "*\"$otherwise is a server that the list names already: your request lists it twice\"*"
 like "instead of the one it has" "$(<"$work/refused")" \
     "*\"at $otherwise is a member that has another address: \
 that server is already in the cluster under a different address. To move it, remove it first, then add it at its new address\"*"
@@ -52,7 +51,7 @@ same "a write to node 3" "$status" 200
 change 1 1 3
 same "node 3 has taken a write" "$status" 502
 like "and the answer says so" "$body" "*${raft[3]} has a cluster of its own and stays in it: \
-to add that server, restart it with an empty directory*"
+that server refused to join. To add it, restart it with an empty data directory*"
 has_logged_refusals() { [ "$(grep -c 'declined to join' "${log[3]}")" -ge "$1" ]; }
 # The reply can arrive before the log line is written, and a kill would lose the line.
 wait_until 10 has_logged_refusals 1 || fail "node 3 does not log its refusal"

@@ -67,9 +67,9 @@ losses="
 would be this server, at
 *
 What may be lost:
-- Every write that the other members acknowledged but this server did not receive.
+- Every write that the old cluster committed but this server did not receive.
   This server cannot tell how many there are.
-Forcing a new cluster may also apply writes that seemed to fail:
+Writes that clients saw fail may still take effect:
 - Uncommitted entries in this server's log become committed.
   Their clients received an error (HTTP status 503 or 504).
 Forcing a new cluster cannot be undone:
@@ -84,7 +84,7 @@ paper, section 5.4.1). This directory has:
 
     last term *, last index *
 
-Nothing was changed. To recover from this directory and no other, run:
+Nothing was changed. To recover from this directory, run on this server only:
 
     raftd --force-new-cluster --confirm-data-loss "
 best='' best_term=0 best_index=0

@@ -54,7 +54,7 @@ says 0:ok lock 'a "b"\/é?' echo ok
 
 # ---- Data in the lock's key is never overwritten -----------------------------
 
-says '0:*stored data in the key written *cannot be locked again*' lock written raftctl put written 1
+says '0:*the lock written, but a client has stored data in that key*raftctl will refuse*' lock written raftctl put written 1
 says 0:1 get written
 
 hold late :

@@ -28,8 +28,8 @@ next=\"fix the file, or generate a new one with raftd --new-secrets\"*"
     [[ ! -e $work/none ]] || fail "it made a directory"
 }
 refuses ", line 2: a key must have 32*" <<<$'# ours\nread a short'
-refuses " has client access tokens but no TLS key, so anyone who can \
-reach the Raft address 192.0.2.1:1 could steal the tokens. Add the ?\"link KEY?\" line that raftd --new-secrets prints" \
+refuses " has client access tokens but no TLS key, so anyone could pose as a server at \
+the Raft address 192.0.2.1:1 and steal the tokens. Add the TLS key line (?\"link KEY?\") that raftd --new-secrets prints" \
     <<<"admin ops 0123456789abcdef"
 
 # ---- Three with it -----------------------------------------------------------------
@@ -106,15 +106,14 @@ echo "link open" >>"$here/secrets"
 soon "it is not said who may read the file" 5 logs \
     "any user of this machine may read or change the --secrets file: run 'chmod o-rwx' on the file" 1 2 3 4
 soon "it is not said that any server is let in" 5 logs \
-    "the line 'link open' in the --secrets file lets servers connect without a key: \
-delete that line once every server's file has the 'link KEY' line" \
+    "the line 'link open' in the --secrets file lets servers connect without a key: delete that line once every server has a TLS key" \
     1 2 3 4
 chmod o= "$here/secrets"
 echo "admin me" >>"$here/secrets"
 soon "a bad line is not named" 5 logs "secrets: reload failed, so the previous secrets stay in effect\" error=\"$here/secrets, line $(
     wc -l <"$here/secrets" | tr -d ' '
 ): expected a key for connections between servers ('link KEY')," 1 2 3 4
-soon "nor what to do" 5 logs 'next="fix the file; it is reloaded automatically"' 1 2 3 4
+soon "nor what to do" 5 logs 'next="correct this error in the --secrets file; raftd reloads the file automatically"' 1 2 3 4
 same "the old token" "$(status_of 2 /key/k1)" 200
 
 "$RAFTD" --new-secrets >"$here/new"

@@ -64,7 +64,7 @@ same "exit code" "$code" 0
 : >"${log[2]}"
 start_kv 2 JOIN="${http[1]}"
 wait_until 10 is_ready 2 || fail "node 2 does not come back"
-says 2 'belongs to a cluster; the server stays in that cluster, and uses --join and --peers only' ||
+says 2 'belongs to a cluster; the server stays in that cluster, so --bootstrap is ignored. --join and --peers only' ||
     fail "nothing is said of -join"
 ! says 2 'msg="asking to join' || fail "a member asks"
 stop_node 1
@@ -116,8 +116,7 @@ wait_until 10 hears_of_it || fail "node 4 does not hear of it"
 same "it does not ask again" "$(count_of 4 'stopped sending join requests')" 1
 is_told() {
     request "http://${http[4]}/readyz"
-    [[ $body == "no leader is known: this server was removed from the cluster, \
-or has not been added yet: "* ]]
+    [[ $body == "no leader is known: this server is not a voting member (it was removed, or has not been added yet): "* ]]
 }
 wait_until 10 is_told || fail "it is not told why: $body"
 kill_node 4

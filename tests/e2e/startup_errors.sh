@@ -136,7 +136,7 @@ same "lines on flags that nobody gave" \
     "$(grep -c 'the server stays in that cluster' "${log[1]}" || true)" 0
 place 2
 peers=${raft[2]},${raft[1]} start_node 2
-noticed() { grep -q 'a cluster. To add this server to that cluster' "${log[2]}"; }
+noticed() { grep -q 'a cluster. To add this server to the existing cluster' "${log[2]}"; }
 wait_until 10 noticed || fail "a stranger founds beside another cluster"
 ! grep -q 'msg="bootstrapped' "${log[2]}" || fail "a stranger founded"
 passed=$((passed + 1))
@@ -153,7 +153,7 @@ like "a damaged log: names the file" "$said" \
     "*\"the data directory is corrupt\"*$(basename "$file")*"
 like "a damaged log: names the offset" "$said" "*offset*"
 like "a damaged log: an older copy is no way out" "$said" \
-    "*next=*empty directory*never with an older copy*docs/membership.md*Otherwise*force-new-cluster*"
+    "*next=*empty this server's data directory*never use an older copy*docs/membership.md*Otherwise*force-new-cluster*"
 cp "$work/copy" "$file"
 start_alone "$work/one" --election-timeout 150-300 --heartbeat 50
 served_thrice() { (($(grep -c 'msg="server started"' "${log[1]}") == 3)) && served; }

@@ -45,7 +45,7 @@ while read -r bug seed message; do
     like "$bug: raftsim describes the failure" "$code $output" \
         "0 *state machine reported: ${message%%:*}*"
 done <<'END'
-keeps          1  nondeterministic result: *buffer after apply() ends
+keeps          1  nondeterministic result: *a kept pointer to apply()
 rand           1  rand() in apply():
 static         1  nondeterministic result: *a static variable or
 long-answer    1  buffer overflow: apply() wrote past
@@ -57,12 +57,12 @@ wrong-changes  1  state changed outside apply(): wrong() modified
 save-changes   3  state changed outside apply(): save() modified
 read-counts    1  state changed outside apply(): two identical calls of read()
 read-clears    1  nondeterministic result: *Does read()
-forgets-read   6  incomplete snapshot: *your callback read() gave
-forgets-answer 6  incomplete snapshot: *your callback apply() gave
+forgets-read   6  incomplete snapshot: *your read() returned
+forgets-answer 6  incomplete snapshot: *your apply() returned
 hold-shares    18 incomplete snapshot: *hold()
 short          6  snapshot loading failed:
 save-fails     3  snapshot failed: save() returned false
-wrong          1  three items: your invariant check (the .wrong callback) failed after entry
+wrong          1  three items: your invariant check, wrong(), failed after entry
 END
 like "a scenario shows the generated writes" "$output" '*is your write "push ?x23*'
 
@@ -72,10 +72,10 @@ like "without arguments, a call of exit() is reported with its seed" \
     "$code $output" "1 seed [0-9]*: Crash*"
 WITH=no-load try trials
 like "save() without load() is rejected" \
-    "$code $output" "64 *both .save and .load or neither"
+    "$code $output" "64 *If you set .save or .load, set both"
 try bank --explore
 like "a mode that would ignore the state machine is rejected" \
-    "$code $output" "64 *does not support --explore, --worlds or --replay*"
+    "$code $output" "64 *--explore, --worlds and --replay cannot test your own state machine*"
 
 wait "${searches[@]}"
 for correct in pointers plain hold bank; do

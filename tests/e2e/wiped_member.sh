@@ -47,7 +47,7 @@ request "http://${http[$leader]}/key/kept?level=consistent"
 same "the write is there" "$status:$body" '200:{"kept":"yes"}'
 request "http://${http[$wiped]}/readyz"
 same "the wiped node still waits to be joined" "$status" 503
-like "its log says so" "$(grep -c 'a cluster. To add this server to that cluster' "${log[$wiped]}")" \
+like "its log says so" "$(grep -c 'a cluster. To add this server to the existing cluster' "${log[$wiped]}")" \
     "[1-9]*"
 
 finish

@@ -178,8 +178,8 @@ static void reject_function(sqlite3_context *call, int count,
     (void)count, (void)arguments;
     sqlite3_result_error(
         call,
-        "functions that count changed rows give different results on each "
-        "server; use a RETURNING clause instead",
+        "changes() and total_changes() count per database connection, so "
+        "servers could disagree; use a RETURNING clause instead",
         -1);
 }
 

@@ -67,12 +67,13 @@ static int check_name(const struct setting *directory)
     }
     if (has_control) {
         flags_fail(0,
-                   "%s '%s' has a control character in its name. raftd accepts "
-                   "this name only because the directory already holds data",
+                   "%s '%s' has a control character in its name. raftd still "
+                   "uses the directory so that its data stays available, but "
+                   "you should rename it",
                    directory->from, name);
         flags_fail(0,
-                   "to fix the directory's name, stop this server and run: mv "
-                   "-T -- %s %s",
+                   "to remove the control character from the directory's name, "
+                   "stop this server and run: mv -T -- %s %s",
                    is, meant);
     }
     return 0;

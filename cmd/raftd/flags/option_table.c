@@ -23,9 +23,9 @@ static const char auth[] = "Authentication";
 static const char first_cluster[] = "Creating or joining a cluster";
 static const char majority_lost[] = "Recovering from quorum loss";
 static const char raft_example[] =
-    "Variables that raftd reads to replace the third-party server raft-example";
+    "Variables for compatibility with raft-example, another key-value server";
 static const char raft_kv[] =
-    "Variables that raftd reads to replace the third-party server raft-kv";
+    "Variables for compatibility with raft-kv, another key-value server";
 
 static const struct option_choice level_choices[] = {
     {"stale", READ_LEVEL_STALE},
@@ -70,15 +70,15 @@ static const struct option_spec specs[] = {
     {.name = "bind",
      .argument = "HOST:PORT",
      .group = who,
-     .help = "Listen for Raft traffic on HOST:PORT. Unlike --raddr, this "
-             "option also makes HOST the default host for HTTP.",
+     .help = "Listen for Raft traffic on HOST:PORT, as --raddr does. By "
+             "default, also listen for HTTP on HOST.",
      .type = OPTION_STRING,
      .destination = &given.raw_flags.bind},
     {.name = "datadir",
      .argument = "DIRECTORY",
      .group = who,
-     .help = "Use this data directory. Unlike the DIRECTORY argument, this "
-             "option does not imply --bootstrap.",
+     .help = "Use this data directory. This option does not create a cluster, "
+             "whereas the DIRECTORY argument can (see \"First start\" below).",
      .type = OPTION_STRING,
      .destination = &given.raw_flags.datadir},
     {.name = "http-advertise",
@@ -92,8 +92,8 @@ static const struct option_spec specs[] = {
     {.name = "raft-advertise",
      .argument = "HOST:PORT",
      .group = who,
-     .help = "Tell the other servers to reach this server at this Raft "
-             "address, if it differs from --raddr.",
+     .help = "Tell the other servers to connect to HOST:PORT, instead of to "
+             "the address on which this server listens (--raddr).",
      .type = OPTION_STRING,
      .environment = "RAFTD_RAFT_ADVERTISE",
      .destination = &given.raw_flags.raft_advertise},
@@ -180,8 +180,8 @@ static const struct option_spec specs[] = {
      .argument = "LEVEL",
      .group = "Clients",
      .help = "Use this consistency level for reads without a level= parameter. "
-             "If this option is `stale`, reads through the Consul API (/v1) "
-             "still default to `consistent`.",
+             "The Consul API (/v1) follows this option too, but uses "
+             "`consistent` in place of `stale`.",
      .type = OPTION_ENUM,
      .environment = "RAFTD_DEFAULT_LEVEL",
      .destination = &given.options.default_level,
@@ -191,8 +191,8 @@ static const struct option_spec specs[] = {
      .argument = "BYTES",
      .group = "Clients",
      .help = "Reject values larger than this size. A transaction request is "
-             "limited to 512KiB in total. If you raise this option above its "
-             "default, a transaction may also hold one value of this size.",
+             "limited to 512KiB in total. If BYTES is above 1MiB, that limit "
+             "grows by enough for one value of BYTES.",
      .type = OPTION_BYTES,
      .environment = "RAFTD_MAX_VALUE_BYTES",
      .destination = &given.options.max_value_bytes,
@@ -224,9 +224,8 @@ static const struct option_spec specs[] = {
     {.name = "snapshot-log-bytes",
      .argument = "BYTES",
      .group = "Disk",
-     .help = "Take a snapshot once the log has grown by more than BYTES since "
-             "the last snapshot. If the last snapshot is larger than BYTES, "
-             "its size is the threshold instead.",
+     .help = "Take a snapshot once the log written since the last snapshot is "
+             "larger than both BYTES and that snapshot.",
      .type = OPTION_BYTES,
      .environment = "RAFTD_SNAPSHOT_LOG_BYTES",
      .destination = &given.options.server.snapshot_log_bytes,
@@ -256,9 +255,9 @@ static const struct option_spec specs[] = {
      * and must be given explicitly each time. */
     {.name = "lab",
      .group = "Learning Raft",
-     .help = "Enable fault injection: the web UI at / can partition, pause and "
-             "crash this server, and slow down its disk. Also log votes, "
-             "appended entries and commits. Allowed only if all of the "
+     .help = "Enable fault injection: the web UI can then partition, pause and "
+             "crash this server, and slow down its disk. The server also logs "
+             "votes, appended entries and commits. Allowed only if all of the "
              "server's addresses are 127.0.0.1, and not with --secrets.",
      .type = OPTION_FLAG,
      .destination = &given.options.lab},
@@ -308,8 +307,8 @@ static const struct option_spec variables[] = {
          "Listen for Raft traffic on this host [default:\t127.0.0.1]."),
     TEXT(RAFT_NODE_ID, "NAME", raft_example, "Same as --id."),
     TEXT(RAFT_VOL_DIR, "DIRECTORY", raft_example,
-         "Use this data directory. Setting RAFT_VOL_DIR, or any RAFT_ variable "
-         "above, also turns on --bootstrap by default."),
+         "Use this data directory. To behave like raft-example, raftd defaults "
+         "to --bootstrap if any RAFT_ variable in this group is set."),
     TEXT(BIND, "HOST:PORT", raft_kv,
          "Same as --bind [default:\t127.0.0.1:3000]."),
     TEXT(PORT, "NUMBER", raft_kv,
@@ -319,8 +318,8 @@ static const struct option_spec variables[] = {
     TEXT(JOIN, "HOST:PORT,...", raft_kv, "Same as --join."),
     {.argument = "TRUTH",
      .group = raft_kv,
-     .help = "If True, create a new single-server cluster, like --bootstrap. "
-             "If False, do not create one.",
+     .help = "BOOTSTRAP=True creates a new single-server cluster, like "
+             "--bootstrap. BOOTSTRAP=False does not.",
      .type = OPTION_FLAG,
      .environment = "BOOTSTRAP",
      .destination = &given.raw_flags.variable_bootstrap,
@@ -331,9 +330,9 @@ static const struct option_program raftd = {
     .name = "raftd",
     .synopsis = "[OPTIONS] [DIRECTORY]",
     .about = "One server of a replicated key-value store. The server keeps its "
-             "data in DIRECTORY, which defaults to ./raftd-NAME. The options "
-             "of the first start decide which cluster the server belongs to; "
-             "see \"First start\" below.",
+             "data in DIRECTORY, which defaults to ./raftd-NAME. When the "
+             "server first starts, its options decide which cluster it belongs "
+             "to; see \"First start\" below.",
     .notes =
         "First start, with an empty data directory (the first matching line "
         "applies):\n"
@@ -341,14 +340,15 @@ static const struct option_program raftd = {
         "  With --peers, the server forms a cluster with exactly the listed "
         "servers.\n"
         "  With --bootstrap, the server creates a single-server cluster.\n"
-        "  If you type a DIRECTORY argument, the server also creates one.\n"
+        "  With a DIRECTORY argument, the server also creates a single-server "
+        "cluster.\n"
         "  Otherwise, the server waits for a cluster to add it.\n"
         "  A server that is asking or waiting joins whichever cluster adds it "
         "first.\n\n"
         "Later starts:\n"
         "  The server stays in its cluster, whatever the options say.\n"
-        "  Only a self-created single-server cluster without data still obeys "
-        "--join.\n\n"
+        "  Exception: --join still works if the server is alone in a cluster\n"
+        "  that it created, and that cluster holds no data.\n\n"
         "Precedence:\n"
         "  Flags override environment variables.\n"
         "  RAFTD_ variables override the other variables listed above.\n"
@@ -357,8 +357,9 @@ static const struct option_program raftd = {
         "  The server logs which variables it used.\n"
         "\n"
         "Replacing raft-kv, another key-value server:\n"
-        "  With --bind, --datadir or a raft-kv variable, raftd uses raft-kv's "
-        "defaults.\n"
+        "  With --bind, --datadir or one of the raft-kv variables listed "
+        "above,\n"
+        "  raftd uses raft-kv's defaults.\n"
         "  It also prints \"[DEBUG] state=Leader leader=HOST:PORT\" to stderr "
         "every 2 s.\n"
         "\n"
@@ -411,10 +412,10 @@ static void warn_of_quotes(void)
         }
         if (value == given.raw_flags.id.value) {
             flags_fail(0,
-                       "warning: environment variable %s=%s: the quotes are "
-                       "part of this server's name. The default data directory "
-                       "is named after the server, so if you remove the "
-                       "quotes, tell raftd to keep using %s",
+                       "warning: environment variable %s=%s: the quotes in "
+                       "this value are part of this server's name. Removing "
+                       "them changes the default data directory, so if you do, "
+                       "pass %s as the DIRECTORY argument",
                        *name, value, given.options.server.directory);
         } else if (value == given.options.trace) {
             flags_fail(0,

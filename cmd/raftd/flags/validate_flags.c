@@ -392,8 +392,9 @@ static int check_lab(const struct raw_flags *s, struct raftd_options *options)
                ? 0
                : flags_fail(EXIT_USAGE,
                             "--lab cannot be used with --secrets, --http-name "
-                            "or --http-advertise, because anyone who can reach "
-                            "the server can inject faults");
+                            "or --http-advertise: those options are for "
+                            "servers that other machines can reach, and fault "
+                            "injection is only for local use");
 }
 
 static int check_force(const struct raw_flags *s, struct raftd_options *options)
@@ -423,8 +424,8 @@ static int check_force(const struct raw_flags *s, struct raftd_options *options)
         endpoint_parse(options->server.raft_advertise, &address) &&
         address.port == 0) {
         return flags_fail(EXIT_USAGE,
-                          "%s: %s: port 0 picks a different port at every "
-                          "start: give a fixed port",
+                          "%s needs a fixed port, but the address %s has port "
+                          "0, which picks a different port at every start",
                           mode, options->server.raft_advertise);
     }
     return 0;

@@ -62,8 +62,8 @@ static void report_damage(const struct recovered_state *recovered_state,
                 "\nCORRUPT DATA: the new cluster will not include the corrupt "
                 "data listed below.\n"
                 "Log entries before the corruption are kept.\n"
-                "Later entries are kept only if a snapshot covers all the "
-                "corrupt entries.\n"
+                "Entries after it are lost, unless a snapshot replaces every "
+                "corrupt entry.\n"
                 "%s",
                 recovered_state->left_out);
     }

@@ -65,8 +65,8 @@ void recovery_report_state(const struct recovered_state *recovered_state,
     fprintf(out, "cluster     %016" PRIx64 "%s\n",
             recovered_state->identity.cluster_id,
             recovered_state->is_unfinished
-                ? " (this cluster is incomplete, because an earlier "
-                  "--force-new-cluster was interrupted)"
+                ? " (an earlier --force-new-cluster was interrupted while "
+                  "creating this cluster)"
                 : "");
     fprintf(out, "term        %" PRIu64 "\n", recovered_state->current_term);
     report_log(recovered_state, out);
@@ -113,12 +113,12 @@ void recovery_report_losses(const struct recovered_state *recovered_state,
     print_address(address, out);
     fprintf(out, ".\n\n"
                  "What may be lost:\n"
-                 "- Every write that the other members acknowledged but this "
-                 "server did not receive.\n"
+                 "- Every write that the old cluster committed but this server "
+                 "did not receive.\n"
                  "  This server cannot tell how many there are.\n");
     report_role(recovered_state, out);
     fprintf(out,
-            "Forcing a new cluster may also apply writes that seemed to fail:\n"
+            "Writes that clients saw fail may still take effect:\n"
             "- Uncommitted entries in this server's log become committed.\n"
             "  Their clients received an error (HTTP status 503 or 504).\n"
             "Forcing a new cluster cannot be undone:\n"
@@ -143,8 +143,8 @@ void recovery_report_dry_run(const struct recovered_state *recovered_state,
             "    last term %" PRIu64 ", last index %" PRIu64 "\n\n",
             recovered_state->last_term, recovered_state->last_index);
     fprintf(out,
-            "Nothing was changed. To recover from this directory and no other, "
-            "run:\n\n"
+            "Nothing was changed. To recover from this directory, run on this "
+            "server only:\n\n"
             "    raftd --force-new-cluster --confirm-data-loss%s%s %s\n",
             options->raft_advertise_given ? " --raft-advertise " : "",
             options->raft_advertise_given ? options->server.raft_advertise : "",
@@ -162,8 +162,7 @@ void recovery_report_done(const struct recovered_state *recovered_state,
     }
     fprintf(out,
             "new cluster %016" PRIx64 "\n"
-            "new log     The new cluster's entries will follow index %" PRIu64
-            ", term %" PRIu64 "\n"
+            "new log     starts after index %" PRIu64 ", term %" PRIu64 "\n"
             "members\n",
             recovered_state->identity.cluster_id, config->index,
             recovered_state->last_term);

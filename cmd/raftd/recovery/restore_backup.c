@@ -32,8 +32,7 @@ static void report(const struct raftd_options *options,
             "directory   %s\n"
             "server      %016" PRIx64 " at %s\n"
             "new cluster %016" PRIx64 "\n"
-            "new log     The new cluster's entries will follow index %" PRIu64
-            "\n\n"
+            "new log     starts after index %" PRIu64 "\n\n"
             "Now start this server without --restore. Then start the other "
             "servers with empty\n"
             "data directories, and add them with PUT /cluster.\n",

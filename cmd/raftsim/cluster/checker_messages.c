@@ -88,8 +88,8 @@ const char *checker_missing_on_disk(const struct sim_disk *disk,
     const raft_server_id vote = vote_in(m);
 
     if (m->needs_write > disk->done) {
-        return "the sender had not yet saved its latest term, vote or log "
-               "changes to disk";
+        return "the message depends on a term, vote or log change that was not "
+               "yet on the sender's disk";
     }
     if (disk->current_term > m->term) {
         /* The sender has saved a newer term since it created this message. That
@@ -99,7 +99,8 @@ const char *checker_missing_on_disk(const struct sim_disk *disk,
     }
     if ((is_reply(m) || vote != RAFT_NO_SERVER) &&
         disk->current_term < m->term) {
-        return "the sender had not yet saved its term to disk";
+        return "the message carries a term that was not yet on the sender's "
+               "disk";
     }
     if (vote != RAFT_NO_SERVER && disk->voted_for != vote) {
         return "the sender had not yet saved its vote to disk";

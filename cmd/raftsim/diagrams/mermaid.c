@@ -201,7 +201,8 @@ static void print_all(struct mermaid *m)
     }
     if (!m->includes_heartbeats) {
         print_note(m, ALL,
-                   "idle heartbeats are omitted to fit GitHub's size limit");
+                   "routine heartbeats are omitted so that the diagram is "
+                   "small enough for GitHub to display");
     }
     for (size_t i = 0; i < recording->event_count; i++) {
         print_event(m, &recording->events[i]);

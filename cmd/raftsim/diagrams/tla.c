@@ -218,8 +218,9 @@ const char *tla_unsupported_feature(const struct recording *recording)
         }
     }
     return members > 0 && members < recording->settings.server_count
-               ? "cannot export this scenario to TLA+: Raft's specification "
-                 "requires every server to be a cluster member"
+               ? "cannot export this scenario to TLA+: some of its servers "
+                 "start outside the cluster, which Raft's specification does "
+                 "not model"
                : NULL;
 }
 

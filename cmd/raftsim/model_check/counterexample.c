@@ -325,8 +325,9 @@ static const char *verdict(enum player_result result, const char *text,
     snprintf(property, sizeof(property), "%.*s", (int)strcspn(violation, " "),
              violation);
     if (result != PLAYER_FAILED && strncmp(property, "Sec", 3) == 0) {
-        return "NOT confirmed by a replay. A replay runs fewer safety checks "
-               "than the model checker, so it can miss a real violation";
+        return "NOT confirmed by a replay, but the violation may still be "
+               "real, because a replay runs fewer safety checks than the model "
+               "checker";
     }
     if (result != PLAYER_FAILED) {
         return "NOT confirmed by a replay";

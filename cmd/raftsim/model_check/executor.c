@@ -59,8 +59,8 @@ static void on_send(void *self, const struct raft_message *message)
     if (missing != NULL) {
         executor_fail(
             executor,
-            "Fig2:PS.1: the rule to persist state before responding is "
-            "violated: S%llu sent a message to S%llu too early: %s",
+            "Fig2:PS.1: a server must save its state before responding, but "
+            "S%llu sent a message to S%llu too early: %s",
             (ull)message->from, (ull)message->to, missing);
     }
     record_sent(executor, message);

@@ -40,8 +40,8 @@ void executor_check_hard_state(struct executor *executor,
     if (is->current_term < was->current_term) {
         executor_fail(executor,
                       "Fig2:ALL.2: a server's term must never decrease, but "
-                      "S%llu went back to term %llu from term %llu",
-                      id, (ull)is->current_term, (ull)was->current_term);
+                      "S%llu went from term %llu back to term %llu",
+                      id, (ull)was->current_term, (ull)is->current_term);
     } else if (is->current_term == was->current_term &&
                was->voted_for != RAFT_NO_SERVER &&
                is->voted_for != was->voted_for) {
@@ -107,8 +107,8 @@ static void check_disk(struct executor *executor)
                 state.terms[state.count - 1] != meta->last_term)) {
         executor_fail(executor,
                       "Sec7: S%llu's snapshot is labelled as ending at entry "
-                      "%llu of term %llu, but the state in the snapshot ends "
-                      "at a different entry",
+                      "%llu of term %llu, but its contents reflect the log up "
+                      "to a different entry",
                       id, (ull)meta->last_index, (ull)meta->last_term);
     } else if (meta->last_index > 0 &&
                !is_latest(executor, &meta->config, &state, state.count)) {
@@ -132,8 +132,8 @@ static void check_snapshot(struct executor *executor)
     if (ours->last_index != durable) {
         executor_fail(executor,
                       "Sec7: log compaction (section 7 of the Raft paper) went "
-                      "wrong: S%llu uses a snapshot up to entry %llu, but the "
-                      "snapshot on its disk ends at entry %llu",
+                      "wrong: S%llu believes that its snapshot ends at entry "
+                      "%llu, but the snapshot on its disk ends at entry %llu",
                       (ull)executor->server.id, (ull)ours->last_index,
                       (ull)durable);
         return;

@@ -25,9 +25,9 @@
     X(WRITES,             "writes accepted") \
     X(WRITES_REJECTED,    "writes rejected immediately") \
     X(ACKNOWLEDGED,       "writes acknowledged") \
-    X(OVERWRITTEN,        "writes whose log entry was overwritten") \
+    X(OVERWRITTEN,        "writes overwritten in the log by a later leader") \
     X(WRITES_TIMED_OUT,   "writes that timed out at the client") \
-    X(UNANSWERED,         "writes whose server stopped before replying") \
+    X(UNANSWERED,         "writes unanswered because the server stopped") \
     X(RETRIES,            "writes retried, usually on another server") \
     X(READS_LEASE,        "lease reads served") \
     X(READS_CONSISTENT,   "consistent (ReadIndex) reads served") \
@@ -48,7 +48,7 @@
     X(DISK_ERRORS,        "servers stopped by a disk error") \
     X(DISKS_SLOW,         "temporary disk slowdowns") \
     X(RESTARTS,           "restarts") \
-    X(PAUSES,             "server pauses (the clock jumps ahead on resuming)") \
+    X(PAUSES,             "pauses of a server (its clock then jumps ahead)") \
     X(CLOCKS_FAST,        "clocks that run fast") \
     X(CLOCKS_SLOW,        "clocks that run slow") \
     X(TRANSFERS,          "leadership transfers started") \
@@ -60,22 +60,22 @@
     X(SNAPSHOTS,          "snapshots taken") \
     X(INSTALLED,          "snapshots installed from a leader") \
     X(SNAPSHOT_RACES, \
-      "snapshot installations that overlapped with AppendEntries") \
+      "snapshot installations during which AppendEntries arrived") \
     X(ISOLATED_CHANGES,   "membership changes started by an isolated leader") \
     X(LATE_TRANSFERS, \
-      "delayed messages delivered after a leadership transfer was aborted") \
+      "TimeoutNow messages that arrived after their transfer was aborted") \
     X(LEASES, \
       "leaders that were replaced while they held a read lease") \
     X(MAJORITIES, \
       "runs that kept working with a minority down or isolated") \
     X(OUTSIDERS_DOWN, \
-      "servers kept down to test that a majority recovers without them") \
+      "servers that were kept down to test recovery by the majority") \
     X(OUTSIDERS_CUT, \
-      "servers kept isolated to test that a majority recovers without them") \
+      "servers that were kept isolated to test recovery by the majority") \
     X(PARTIAL_PARTITIONS, \
-      "leaders that stayed in office during a partial network partition") \
+      "leaders that kept leading while some network links were cut") \
     X(SLOW_ELECTIONS, \
-      "elections that succeeded with disks slower than the election timeout")
+      "elections won although disk writes outlasted the election timeout")
 /* clang-format on */
 
 #define CHAOS_NAME(name, says) CHAOS_##name,

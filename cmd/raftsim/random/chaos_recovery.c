@@ -435,11 +435,10 @@ static void check_results(struct chaos *chaos)
     char violation[CHAOS_FAILURE_BYTES];
 
     if (lost > 0) {
-        chaos_fail(
-            chaos, CHAOS_WRONG_RESULT,
-            "Durable: the durability check failed: entry %llu was acknowledged "
-            "to a client, but is not on a majority of disks",
-            (unsigned long long)lost);
+        chaos_fail(chaos, CHAOS_WRONG_RESULT,
+                   "Durable: entry %llu was acknowledged to a client, but a "
+                   "majority of the servers do not have it on disk",
+                   (unsigned long long)lost);
     }
     if (!cluster_logs_match_disks(chaos->driver.cluster)) {
         chaos_fail(chaos, CHAOS_WRONG_RESULT,

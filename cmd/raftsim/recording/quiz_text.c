@@ -40,7 +40,8 @@ static const struct {
     {"log", "Which terms will the entries in @'s log have?",
      "The entries in @'s log have the terms *."},
     {"match", "What will @'s match_index for # be?",
-     "@'s match_index for # is *: it knows that their logs match up to there."},
+     "@'s match_index for # is *: the two logs are known to match up to that "
+     "index."},
     {"next", "What will @'s next_index for # be?",
      "@'s next_index for # is *."},
     {"key", "What value will # have on @?", "On @, # is *."},

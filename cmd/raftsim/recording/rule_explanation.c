@@ -108,8 +108,8 @@ static void explain_pre_vote_rejection(const struct step_view *step_view)
     } else if (step_view->after->voted_for != RAFT_NO_SERVER &&
                !step_view->after->vote_is_durable) {
         fprintf(step_view->out,
-                "S%llu's PreVote is denied: S%llu is still saving its vote in "
-                "term %llu, and lets that election finish first",
+                "S%llu's PreVote is denied: S%llu grants no PreVote until its "
+                "own vote in term %llu is on disk",
                 (ull)step_view->message->from, step_view->id,
                 (ull)step_view->after->current_term);
     }
@@ -122,8 +122,8 @@ static void explain_active_leader(const struct step_view *step_view)
 
     if (leader == step_view->after->id) {
         fprintf(step_view->out,
-                "S%llu's vote request is ignored, because S%llu is still the "
-                "leader of term %llu",
+                "S%llu's vote request is ignored, because the receiver, S%llu, "
+                "is still the leader of term %llu",
                 from, step_view->id, (ull)step_view->after->current_term);
     } else if (leader != RAFT_NO_SERVER) {
         fprintf(step_view->out,
@@ -132,8 +132,8 @@ static void explain_active_leader(const struct step_view *step_view)
                 from, step_view->id, (ull)leader);
     } else {
         fprintf(step_view->out,
-                "S%llu's vote request is ignored: S%llu may have promised a "
-                "leader not to vote, and waits for that promise to expire",
+                "S%llu's vote request is ignored: the receiver, S%llu, does "
+                "not vote while a leader may still hold a read lease",
                 from, step_view->id);
     }
 }
@@ -207,8 +207,8 @@ static void explain_old_term_entry(const struct step_view *step_view)
 static void explain_delayed_read(const struct step_view *step_view)
 {
     fprintf(step_view->out,
-            "the read waits: leader S%llu's commit index may be stale until it "
-            "commits an entry from its term %llu",
+            "the read waits: new leader S%llu cannot know which entries are "
+            "committed until it commits one in term %llu",
             step_view->id, (ull)step_view->after->current_term);
 }
 

@@ -108,7 +108,8 @@ static const char *check_field(const struct expect_condition *condition,
     }
     if (takes_server &&
         !word_to_server(condition->argument, server_count, &server_index)) {
-        return "the brackets must name an existing server, such as S2";
+        return "the field's argument must name an existing server, as in "
+               "match[S2]";
     }
     if (is_number && !word_to_number(condition->value, &number)) {
         return "this field must be compared with a number";

@@ -295,9 +295,7 @@ enum player_result player_do_get(struct player *player)
     if (!lease && strcmp(level, "consistent") != 0) {
         return player_invalid(
             player, level,
-            "the read's consistency level must be `consistent` (the leader "
-            "confirms its leadership with heartbeats) or `lease` (it relies on "
-            "its lease)");
+            "the read's consistency level must be `consistent` or `lease`");
     }
     struct player_read *read = &player->reads[server_index];
 

@@ -37,9 +37,8 @@ static enum player_result parse_disk_mode(struct player *player,
         !disk_mode->fails && strcmp(word, "at-once") != 0) {
         return player_invalid(
             player, word,
-            "say when the simulated disk completes its writes, with one of: "
-            "at-once, by-hand, slow=TICKS, fails, snapshots-by-hand; "
-            "docs/scenarios.md describes them");
+            "the disk mode must be one of: at-once, by-hand, slow=TICKS, "
+            "fails, snapshots-by-hand; docs/scenarios.md describes them");
     }
     return PLAYER_OK;
 }

@@ -265,7 +265,8 @@ enum player_result player_do_elect(struct player *player)
         player_term(player, election.server_index) != election.term) {
         return player_failed(
             player, election.word,
-            "this server was elected in term %llu, not in the requested term",
+            "this server was elected in term %llu, not in the term that this "
+            "`elect` command specifies",
             (unsigned long long)player_term(player, election.server_index));
     }
     return PLAYER_OK;

@@ -10,8 +10,9 @@
 static const char *rejection_reason(enum raft_error error)
 {
     if (error == RAFT_EBUSY) {
-        return "the leader must first finish a membership change or leadership "
-               "transfer, or commit an entry from its own term";
+        return "a membership change must wait until the leader has committed "
+               "an entry in its term and has no other change or transfer in "
+               "progress";
     }
     return raft_error_text(error);
 }

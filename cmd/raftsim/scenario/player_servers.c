@@ -78,9 +78,9 @@ static enum player_result parse_torn_write(struct player *player, bool *half,
     if (!word_to_numbers(value, numbers, 3)) {
         return player_invalid(
             player, word,
-            "torn=W,E,H needs three numbers, as in torn=2,3,1. The first W "
-            "pending writes reach the disk before the crash. So do E entries "
-            "of the next write, and H of the remaining term and vote writes");
+            "torn=W,E,H needs three numbers, as in torn=2,3,1. They say what "
+            "survives the crash: W whole pending writes, then E log entries of "
+            "the interrupted write, then H later updates of the term and vote");
     }
     torn->writes = (size_t)numbers[0];
     torn->entries = (size_t)numbers[1];
@@ -175,7 +175,8 @@ enum player_result player_do_machine(struct player *player)
     if (!by_hand && strcmp(event->words[1], "at-once") != 0) {
         return player_invalid(
             player, event->words[1],
-            "the mode for applying entries must be `at-once` or `by-hand`");
+            "the mode for applying entries must be `at-once`, or `by-hand` to "
+            "let entries wait for the `apply` command");
     }
     for (size_t i = 0; i < player->settings.server_count; i++) {
         if (server_set_has(servers, i)) {

@@ -142,8 +142,8 @@ static enum player_result check_entry(struct player *player, const char *word)
     if (key_bytes == 0 || word[key_bytes] != '=') {
         return player_invalid(
             player, word,
-            "an entry's content must be KEY=VALUE, `no-op` or `members`, as in "
-            "log=1,1:x=47,2:no-op");
+            "an entry's content must be KEY=VALUE, `no-op` or `members`. Write "
+            "each entry as TERM or TERM:CONTENT, as in log=1,1:x=47,2:no-op");
     }
     if (key_bytes > KV_MAX_KEY_BYTES) {
         return player_invalid(player, word,
@@ -176,16 +176,17 @@ static enum player_result check_given(struct player *player,
          (log->words[0] != NULL && !is_word(log->words[0], members)))) {
         return player_invalid(
             player, "log",
-            "with the option config=log, the first entry is the initial "
-            "configuration, so it must have term 1 and no command. Begin the "
-            "list of entry terms with a plain 1, as in log=1,2");
+            "the option config=log reserves the first entry for the initial "
+            "configuration, so that entry must have term 1 and no command. "
+            "Begin the list of entry terms with 1, as in log=1,2");
     }
     if (given->term == 0) {
         given->term = last;
     }
     if (given->term == 0 && given->vote != RAFT_NO_SERVER) {
         return player_invalid(player, "vote",
-                              "there are no votes in term 0; add term=1");
+                              "vote= needs a term, because there are no votes "
+                              "in term 0; add term=1 to this line");
     }
     if (given->term < last) {
         return player_invalid(player, "term",

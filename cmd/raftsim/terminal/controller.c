@@ -169,7 +169,8 @@ static void undo(struct controller *controller)
     struct scenario *undone = controller->scenario;
 
     if (undone == NULL || undone->previous == NULL) {
-        note(controller, "nothing to undo; press : to type an event");
+        note(controller,
+             "nothing to undo; press ':' to type a command, such as elect S1");
         return;
     }
     switch_scenario(controller, undone->previous, undone->left_at);
@@ -259,8 +260,8 @@ static void open_prompt(struct controller *controller,
                         enum controller_prompt question)
 {
     if (controller->replay != NULL && question != PROMPT_EVENT) {
-        note(controller, "this key does not work on a recorded trace; press n "
-                         "or b to step through it");
+        note(controller, "that keystroke does not work on a recorded trace; "
+                         "press n (next) or b (back)");
         return;
     }
     controller->question = question;
@@ -479,8 +480,8 @@ void controller_open(struct controller *controller, struct scenario *scenario)
     timeline_open(&controller->timeline, scenario);
     remember_failure(controller);
     if (controller->timeline.event_count == 0) {
-        note(controller, "press : and type the first event, such as elect S1 "
-                         "(h lists all commands)");
+        note(controller, "press ':' and type the first command, such as elect "
+                         "S1 (h lists all commands)");
     }
 }
 

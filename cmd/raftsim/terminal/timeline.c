@@ -165,7 +165,7 @@ static bool parse_conditions(const struct timeline *timeline, const char *text,
             return false;
         }
         if (strcmp(conditions[*count].field, "read") == 0) {
-            *problem = "cannot search for a client's read result; test it with "
+            *problem = "this prompt tests only server state; test a read with "
                        "`expect`";
             return false;
         }

@@ -87,7 +87,9 @@ void trace_view_print(struct replay *replay, FILE *out)
         }
     }
     if (replay->difference[0] == '\0') {
-        fputs("The replay matches the trace of every server.\n", out);
+        fputs("The replay matches what every server recorded in its trace "
+              "files.\n",
+              out);
     }
 }
 

@@ -28,7 +28,7 @@ const goals = [
       return candidates.length > 1 && up.every(({term, vote}) => vote && term === candidates[0].term) &&
         candidates.every(({id}) => up.filter(({vote}) => vote === id).length <= view.servers.length / 2);
     }],
-  ['Drop an entry and watch the leader resend it', 'Press Pause, then “Client writes”. Coloured boxes carry the new entry. Click a box on its way to a running follower, so that the message is lost. Then press Play. That follower rejects the next AppendEntries.',
+  ['Drop an entry and watch the leader resend it', 'Press Pause, then “Client writes”. Coloured boxes carry the new entry. Click a box on its way to a running follower, so that the message is lost. Then press Play. That follower now lacks an entry, so it rejects the next AppendEntries.',
     'The leader finds the last entry on which the two logs agree, and resends everything after it.',
     () => {
       const logs = new Set(view.servers.filter(({role}) => role !== 'down').map(({log}) => log.map(([term]) => term).join()));

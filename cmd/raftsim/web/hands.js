@@ -81,7 +81,7 @@ const buttons = (list) => Object.entries(list).map(([key, [name, line]]) =>
 function hintHere() {
   if (document.querySelector('[data-answer]')) return 'Predict what happens: choose an answer, then press Play.';
   if (view.position === 0 && nameHere()) return 'Press Play, or press ▶ to take one step.';
-  if (harmHere()) return 'To put the crossed-out rule back, click its checkbox at the top.';
+  if (harmHere()) return 'A Raft rule is disabled, and crossed out at the top. Click its checkbox to enable it again.';
   if (!delayHere()) return 'Click a message to deliver it. Shift-click to drop it.';
   if (!time.isRunning && !leaderHere()) return 'Press Play to let time pass, so that an election can happen.';
   const down = view.servers.filter(({id}) => isDown(id)), count = view.servers.length, up = count - down.length;

@@ -46,7 +46,7 @@ function readNews(flows) {
 // Returns a Raft rule's description, with a note if the rule did not fire.
 function ruleText(place, taken) {
   const {says} = rules.get(place);
-  return taken ? says : `This Raft rule did not fire, because its condition was false: ${says}`;
+  return taken ? says : `This Raft rule did not fire, because its condition was false. The rule says: ${says}`;
 }
 
 // Lists the Raft rules that the servers evaluated in the current event. A rule whose condition was

@@ -109,7 +109,7 @@ static void warn_not_a_member(const struct http *http, const char *raft)
 
     (void)snprintf(
         text, sizeof(text),
-        "POST /shutdown did not stop %s: not a member of this cluster", raft);
+        "POST /shutdown did not stop %s, which is not a cluster member", raft);
     if (http->settings.warn != NULL) {
         http->settings.warn(text);
     }

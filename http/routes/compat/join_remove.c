@@ -42,8 +42,8 @@ static int read_parameter(struct http_request *request, const char *name,
                 !json_is_valid_utf8(to, length))) {
         (void)snprintf(reason, sizeof(reason),
                        "%s must be UTF-8 text of at most 255 bytes, with %%XX "
-                       "for what a URL cannot hold: the query parameter is too "
-                       "long, is not UTF-8, or has invalid percent-encoding",
+                       "for what a URL cannot hold: this query parameter is "
+                       "invalid; check its length and percent-encoding",
                        name);
     }
     text[length] = 0;
@@ -99,8 +99,8 @@ static int join_leader(struct http_request *request, const cJSON *json)
     if (!http_is_own_address(request, address)) {
         return respond_error(request, 400,
                              "leaderAddr is not the address of this node: the "
-                             "JSON field leaderAddr must be the HTTP address "
-                             "of the server that receives the request");
+                             "request went to the wrong server; send it to the "
+                             "HTTP address in its leaderAddr field");
     }
     return respond_empty(request, 200);
 }

@@ -246,8 +246,8 @@ int consul_unknown_route(struct http_request *request)
     }
     if (strstr(unsupported, word) != NULL) {
         return respond_error(request, 501,
-                             "this server keeps keys and sessions: the Consul "
-                             "API that you requested is not supported");
+                             "this server keeps keys and sessions: no other "
+                             "part of the Consul API is supported");
     }
     return response_send(
         request, &(struct http_response){.status = 404, .consul_index = 1});

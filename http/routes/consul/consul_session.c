@@ -155,9 +155,8 @@ static const char *parse_session(const struct http_request *request,
     if (has_other_checks(json, "Checks") ||
         has_other_checks(json, "NodeChecks") ||
         cJSON_GetArraySize(cJSON_GetObjectItem(json, "ServiceChecks")) > 0) {
-        return "Missing check: this server runs no health checks. Remove them "
-               "from the session; only Consul's default check, serfHealth, is "
-               "accepted and ignored";
+        return "Missing check: this server does not support health checks. "
+               "Remove every check except serfHealth from the session";
     }
     /* "Node" must be the first field of the session's JSON.
      * consul_session_node() searches by node name, and compares only the start
@@ -220,9 +219,9 @@ static int create(struct http_request *request, const uint8_t *value,
         if (outcome.result != KV_DONE && request->idempotency_key != NULL) {
             return respond_error(
                 request, 409,
-                "the number of Idempotency-Key was used for another write: "
-                "nothing was done. Give each write a new sequence number in "
-                "its Idempotency-Key header");
+                "the number of Idempotency-Key was used for another write: the "
+                "sequence number in that header is already used, so nothing "
+                "was done. Give each write a new number");
         }
     }
     session_id_format(operation.session, id);
@@ -390,9 +389,9 @@ static int respond_with_sessions(struct http_request *request, uint64_t id,
     return request_was_forwarded(request)
                ? respond_error(
                      request, 413,
-                     "the list is over 16 MiB long: a follower cannot relay "
-                     "this many sessions; ask the leader directly, or add "
-                     "?stale to read from the follower")
+                     "the list is over 16 MiB long: the session list is too "
+                     "large to forward from the leader. Ask the leader "
+                     "directly, or add ?stale to read this server's own copy")
                : send_in_parts(request, &list, index);
 }
 

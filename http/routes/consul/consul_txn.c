@@ -173,8 +173,8 @@ static const char *read_operation(const cJSON *json, struct parsed *parsed,
         }
     }
     if (has_misnamed_value(json, op->type)) {
-        return "the operation has an unknown field and no \"Value\" field: "
-               "check the spelling of \"Value\"";
+        return "the \"Value\" field seems to be misspelled: it is missing, and "
+               "the operation has an unknown field";
     }
     op->key = (const uint8_t *)key;
     op->key_bytes = strlen(key);
@@ -277,8 +277,8 @@ static void put_error_message(FILE *out, const struct txn *t, size_t i)
     }
     if (lacks_key(parsed, op)) {
         (void)fputs(op->type == KV_DELETE_TREE
-                        ? "Must provide key: set the Key field to the prefix "
-                          "of the keys that delete-tree should delete"
+                        ? "Must provide key: a delete-tree operation needs the "
+                          "prefix to delete in its Key field"
                         : "Must provide key",
                     out);
     } else if (parsed->verb == NULL) {
@@ -397,10 +397,11 @@ static void put_response(struct http_request *request, FILE *out,
         response->status = 409;
         (void)fputs("{\"Results\":null,\"Errors\":[", out);
         if (!put_errors(out, t)) {
-            (void)fputs("{\"OpIndex\":0,\"What\":\"an earlier transaction with "
-                        "the same Idempotency-Key header failed, so this retry "
-                        "was not run. The original error is no longer known\"}",
-                        out);
+            (void)fputs(
+                "{\"OpIndex\":0,\"What\":\"this Idempotency-Key belongs to a "
+                "transaction that already failed, and a transaction runs only "
+                "once. The original error is no longer known\"}",
+                out);
         }
         (void)fputs("]}", out);
         return;

@@ -41,8 +41,8 @@ static int respond_locked(struct http_request *request,
                           const struct kv_value *held)
 {
     static const char data[] =
-        "{\"Info\":\"this key holds data, and no lock: Terraform's lock would "
-        "overwrite the data, so choose a different key for the lock\"}";
+        "{\"Info\":\"this key holds data, and no lock: locking this key would "
+        "overwrite its value; choose an unused key\"}";
 
     return held->flags != IS_A_LOCK
                ? response_send(

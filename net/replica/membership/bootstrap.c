@@ -169,15 +169,15 @@ void bootstrap_wait_reason(const struct server *server, char *reason,
     if (missing != NULL) {
         snprintf(reason, bytes, "%s is not up yet", missing);
     } else if (older != NULL) {
-        snprintf(
-            reason, bytes,
-            "%s runs an older version and has not created the cluster. Upgrade "
-            "that server, or put its own address first in its peer list",
-            older);
+        snprintf(reason, bytes,
+                 "%s runs an older version and has not created the cluster. "
+                 "Upgrade that server, or list it first in its own peer list "
+                 "so that it creates the cluster",
+                 older);
     } else if (bootstrapper != NULL) {
         snprintf(reason, bytes,
-                 "%s has not bootstrapped the cluster yet; the peer whose "
-                 "address sorts first does that",
+                 "%s has not bootstrapped the cluster yet; this server waits "
+                 "for it, because its address sorts first",
                  bootstrapper);
     }
 }
@@ -244,8 +244,8 @@ void bootstrap_check_peers(struct server *server, char *reason, size_t bytes)
         }
         if (lists_differ(server, own_sum, &hello->details)) {
             snprintf(reason, bytes,
-                     "%s lists different initial servers than this one; give "
-                     "every server the same %s",
+                     "%s and this server list different initial servers; give "
+                     "every server the same %s setting",
                      peer.address, server->options->advice->peers_setting);
             return;
         }

@@ -67,13 +67,12 @@ void changes_on_finished(void *self, uint64_t change_id,
     struct log_line line;
 
     log_begin(&line, LOG_INFO, "membership change ended");
-    log_text(
-        &line, "outcome",
-        outcome == RAFT_CHANGE_DONE ? "done"
-        : outcome == RAFT_CHANGE_FAILED
-            ? "failed: a new server is too far behind"
-            : "unknown: the next leader may still complete the membership "
-              "change, which this server was making when it lost leadership");
+    log_text(&line, "outcome",
+             outcome == RAFT_CHANGE_DONE ? "done"
+             : outcome == RAFT_CHANGE_FAILED
+                 ? "failed: a new server is too far behind"
+                 : "unknown: this server lost leadership during the membership "
+                   "change. The next leader may still complete it");
     log_end(&line);
     if (c->request == NULL || !c->submitted ||
         change_id != c->wanted.change_id) {

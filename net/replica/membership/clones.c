@@ -185,17 +185,17 @@ bool clones_must_yield(const struct server *server, char *reason, size_t bytes)
     if (has_conflicting_writes(server)) {
         snprintf(reason, bytes,
                  "%.90s has a cluster made of the same data, and only one may "
-                 "go on: each server restored that data separately. To keep "
-                 "the other cluster, empty this server's data directory. To "
-                 "keep this cluster, empty the other server's data directory "
-                 "and restart this server",
+                 "go on: restoring the data twice created two clusters. To "
+                 "keep the other cluster, empty this server's data directory. "
+                 "To keep this cluster, empty the other server's data "
+                 "directory and restart this server",
                  clones->first.http);
     } else if (clones->must_yield) {
         snprintf(reason, bytes,
                  "it joins the cluster of %.90s, made of the same data: both "
                  "servers restored the same data, so this server is waiting to "
                  "be added there%s%s. If that cluster is permanently gone, "
-                 "restart this server",
+                 "restart this server to stop waiting",
                  clones->first.http, *rejection == '\0' ? "" : ": ", rejection);
     }
     return clones->must_yield;

@@ -89,8 +89,8 @@ void join_on_invite(struct server *server, const struct net_hello *by)
         char message[128];
 
         snprintf(message, sizeof message,
-                 "refused to join a cluster: the invitation came from a server "
-                 "that the %s setting does not list",
+                 "refused to join a cluster: the server that tried to add this "
+                 "one is not listed in the %s setting",
                  server->options->advice->peers_setting);
         log_begin(&line, LOG_WARN, message);
         log_text(&line, "by", by->raft_address);

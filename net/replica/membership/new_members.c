@@ -242,10 +242,11 @@ check_compatible(const struct server *server, const struct net_peer_stats *peer,
     if (server->machine.min_protocol_version != NULL &&
         peer->protocol_version <
             server->machine.min_protocol_version(server->machine.self)) {
-        return fail(reason, bytes,
-                    "%s is too old to read what this cluster holds: upgrade "
-                    "that server's software, then try again",
-                    peer->address);
+        return fail(
+            reason, bytes,
+            "%s is too old to read what this cluster holds: its software does "
+            "not support the cluster's data format. Upgrade it, then try again",
+            peer->address);
     }
     return NEW_MEMBERS_READY;
 }
@@ -393,15 +394,16 @@ static enum new_members_state switch_foreign_servers(struct server *server,
         }
         if (peer_at(server, member->address, &peer) && peer.declined) {
             return fail(reason, bytes,
-                        "%s has a cluster of its own and stays in it: to add "
-                        "that server, restart it with an empty directory",
+                        "%s has a cluster of its own and stays in it: that "
+                        "server refused to join. To add it, restart it with an "
+                        "empty data directory",
                         member->address);
         }
         snprintf(
             reason, bytes,
-            "%s has not left its own cluster in time: that server was started "
-            "as a separate cluster, and was asked to leave it and join this "
-            "one. Check that server's log messages, then try again",
+            "%s has not left its own cluster in time: the leader asked that "
+            "server to join this cluster, but it still runs a separate one. "
+            "Check that server's log messages, then try again",
             member->address);
         return NEW_MEMBERS_WAITING;
     }
@@ -437,8 +439,8 @@ bool new_members_declined(const struct server *server, char *reason,
 
     snprintf(reason, bytes,
              "a new server does not catch up with the log; the members are as "
-             "they were: adding the server failed. Check its disk and network, "
-             "then add it again");
+             "they were: the server was too slow, so it was not added. Check "
+             "its disk and network, then add it again");
     for (size_t i = 0; i < wanted->member_count; i++) {
         const struct raft_member *member = &wanted->members[i];
         struct net_peer_stats peer;
@@ -452,15 +454,15 @@ bool new_members_declined(const struct server *server, char *reason,
                 reason, bytes,
                 "%s was invited and stays blank: that server did not accept "
                 "the request to join, so it was not added. If it has a %s "
-                "setting, check that the setting lists this cluster's leader",
+                "setting, check that this cluster's leader is listed there",
                 member->address, server->options->advice->peers_setting);
             return true;
         }
         if (!peer.open) {
             snprintf(reason, bytes,
                      "%s does not answer any more; the members are as they "
-                     "were: adding that server failed. Check that it is "
-                     "running, then add it again",
+                     "were: that server stopped responding, so it was not "
+                     "added. Check that it is running, then add it again",
                      member->address);
         }
     }

@@ -135,14 +135,14 @@ static void append_if_fits(const char *text, char *reason, size_t bytes)
 static void write_slow_vote_reason(const struct raft_votes *voters,
                                    bool is_own_disk, char *reason, size_t bytes)
 {
-    snprintf(reason, bytes,
-             is_own_disk ? "no leader is known yet: %zu of %zu members up; a "
-                           "vote counts only once it is on disk, and this "
-                           "server is still saving its vote"
-                         : "no leader is known yet: %zu of %zu members up; a "
-                           "vote counts only once it is on disk, and the other "
-                           "servers may still be saving theirs",
-             voters->yes, voters->voters);
+    snprintf(
+        reason, bytes,
+        is_own_disk
+            ? "no leader is known yet: %zu of %zu members up; the election is "
+              "waiting for this server to write its vote to disk"
+            : "no leader is known yet: %zu of %zu members up; the election may "
+              "be waiting for the other servers to write their votes to disk",
+        voters->yes, voters->voters);
 }
 
 void not_ready_leaderless_reason(const struct server *server, char *reason,
@@ -164,8 +164,8 @@ void not_ready_leaderless_reason(const struct server *server, char *reason,
     }
     if (!raft_config_will_vote(config, status.id)) {
         write_join_advice(server,
-                          "no leader is known: this server was removed from "
-                          "the cluster, or has not been added yet:",
+                          "no leader is known: this server is not a voting "
+                          "member (it was removed, or has not been added yet):",
                           reason, bytes);
     } else if (voters.yes >= voters.majority &&
                (status.writes_vote || status.role == RAFT_CANDIDATE)) {
@@ -175,9 +175,9 @@ void not_ready_leaderless_reason(const struct server *server, char *reason,
         write_slow_vote_reason(&voters, status.writes_vote, reason, bytes);
     } else if (voters.yes >= voters.majority) {
         snprintf(prefix, sizeof prefix,
-                 "no leader is known yet: %zu of %zu members up, which is "
-                 "enough for an election. If no leader contacts this server, "
-                 "it may have been removed from the cluster:",
+                 "no leader is known yet: %zu of %zu members up, so an "
+                 "election should finish soon. If this persists, this server "
+                 "may have been removed from the cluster:",
                  voters.yes, voters.voters);
         write_join_advice(server, prefix, reason, bytes);
     } else {

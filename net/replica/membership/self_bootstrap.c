@@ -58,31 +58,30 @@ bool self_bootstrap_must_yield(const struct server *server, char *reason,
     const char *const join_flag = server->options->advice->join_flag;
 
     if (join_flag == NULL) {
-        snprintf(
-            reason, bytes,
-            "the server at %s belongs to another cluster, which expects a "
-            "member at this server's address. %s. Otherwise, stop that cluster",
-            self_bootstrap->expected_by.raft_address,
-            server->options->advice->to_add);
+        snprintf(reason, bytes,
+                 "the server at %s belongs to another cluster, which lists "
+                 "this server's address as a member. %s. If that cluster is "
+                 "obsolete, stop it",
+                 self_bootstrap->expected_by.raft_address,
+                 server->options->advice->to_add);
         return true;
     }
     if (*join == '\0') {
         snprintf(
             reason, bytes,
             "a member of another cluster looks for the server that was here: "
-            "this server has no data, but its address belongs to a member of "
-            "that cluster. To join that cluster, start this server with %s %s. "
-            "If that cluster is obsolete, stop its servers",
+            "an existing cluster lists this server's address as a member, but "
+            "this server has no data. To join that cluster, start this server "
+            "with %s %s. If that cluster is obsolete, stop its servers",
             join_flag, self_bootstrap->expected_by.http_address);
         return true;
     }
     const char *const rejection = server->join.rejection_reason;
 
-    snprintf(
-        reason, bytes,
-        "its own cluster holds nothing: this server's single-server cluster "
-        "has no data, so it is waiting to join the cluster at %.150s%s%s",
-        join, *rejection == '\0' ? "" : ": ", rejection);
+    snprintf(reason, bytes,
+             "its own cluster holds nothing: this server has no data to lose, "
+             "so it is waiting to join the cluster at %.150s%s%s",
+             join, *rejection == '\0' ? "" : ": ", rejection);
     return true;
 }
 
@@ -90,9 +89,10 @@ void self_bootstrap_on_expected(struct server *server,
                                 const struct net_hello *by)
 {
     struct self_bootstrap *self_bootstrap = &server->join.self_bootstrap;
-    char reason[384] = "another cluster lists this server's address as a "
-                       "member, but this server already holds data for its own "
-                       "cluster: stop the cluster that you do not want to keep";
+    char reason[384] =
+        "two clusters claim this server: it holds data for its own cluster, "
+        "but another cluster lists its address as a member. Stop the cluster "
+        "that you do not want to keep";
     struct log_line line;
 
     self_bootstrap->expected_by = *by;

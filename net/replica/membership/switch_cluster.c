@@ -38,8 +38,9 @@ static void decline(struct server *server, const struct net_hello *by)
         return;
     }
     log_begin(&line, LOG_INFO,
-              "declined to join another cluster: this server's cluster already "
-              "holds data or is adding members");
+              "declined to join another cluster: its leader tried to add this "
+              "server, but this server's own cluster is in use (it holds data "
+              "or is adding members)");
     log_text(&line, "by", by->raft_address);
     log_id(&line, "into", by->cluster_id);
     log_end(&line);
@@ -59,8 +60,8 @@ static int discard_old_cluster(struct server *server, uint64_t into)
     writes_complete_all(server, REQUEST_NOT_LEADER);
     snapshots_complete_requests(
         server, REQUEST_FAILED,
-        "this server joins another cluster: it is discarding its current "
-        "state, so the snapshot that you requested was cancelled");
+        "this server joins another cluster: your snapshot request was "
+        "cancelled, because the server is discarding its state");
     snapshots_close(server);
     server->snapshots = (struct snapshots){0};
     raft_node_destroy(server->node);
@@ -110,10 +111,10 @@ static int switch_to(struct server *server, const struct net_hello *by)
     struct log_line line;
     int code;
 
-    log_begin(
-        &line, LOG_INFO,
-        "this server is joining another cluster at that cluster's request. No "
-        "data is lost, because this server has accepted no writes");
+    log_begin(&line, LOG_INFO,
+              "this server is joining another cluster, whose leader is adding "
+              "it as a member. No data is lost, because this server has "
+              "accepted no writes");
     log_id(&line, "cluster", by->cluster_id);
     log_text(&line, "asked_by", by->raft_address);
     log_end(&line);

@@ -293,8 +293,8 @@ bool target_config_has_quorum(const struct server *server, char *reason,
     if (force_option != NULL) {
         used = strlen(reason);
         snprintf(reason + used, bytes - used,
-                 ". To force the membership change, add %s; writes then fail "
-                 "until a majority of the new members is up",
+                 ". To force the change, retry with %s; writes then fail until "
+                 "a majority of the new members is up",
                  force_option);
     }
     return reachable >= majority;

@@ -202,8 +202,8 @@ static void log_own_address(const struct server *server,
     }
     log_begin(&line, LOG_INFO,
               "the configuration lists an old address for this server: no "
-              "action is needed, because the leader switches to the new "
-              "address once the old one stops working");
+              "action is needed. This server announces its new address, and "
+              "the leader adopts it if the old one does not work");
     log_text(&line, "known", config->members[slot].address);
     log_text(&line, "announced", server->raft_advertise);
     log_end(&line);

@@ -209,7 +209,7 @@ sql 1 "WITH RECURSIVE n(i) AS (VALUES (1) UNION ALL SELECT i FROM n) \
     UPDATE t SET value = (SELECT count(*) FROM n)" 'error: the statement does too much*'
 sql 1 "WITH RECURSIVE n(i) AS (VALUES (1) UNION ALL SELECT i FROM n LIMIT 70) \
     INSERT INTO t(value) SELECT zeroblob(1000000) FROM n" 'error: *full'
-sql 1 'UPDATE t SET value = total_changes()' 'error: functions that count changed rows*'
+sql 1 'UPDATE t SET value = total_changes()' 'error: changes() and total_changes() count per database connection*'
 for line in 'SELECT 1; DELETE FROM t' 'DELETE FROM t; COMMIT' 'PRAGMA foreign_keys = ON' \
     "ATTACH ':memory:' AS other" 'CREATE TEMP TABLE u(a)' 'CREATE TABLE temp.u(a)' \
     'CREATE TRIGGER temp.u AFTER INSERT ON t BEGIN DELETE FROM t; END'; do

@@ -134,7 +134,8 @@ TEST(one_wrong_line_refuses_the_file)
     refuses("read a 8f13c08f13c08f1", "a token 16");
     refuses("read a " TOKEN "\xc3\xa9", "ASCII characters");
     refuses("read a " TOKEN "\nread b " TOKEN,
-            ", line 2: an earlier line has the same key or token");
+            ", line 2: an earlier line of the secrets file has the same TLS "
+            "key or access token");
     refuses("link " KEY "\nread b " KEY, ", line 2: an earlier line");
     refuses("read b " KEY "\nlink " KEY, ", line 2: an earlier line");
 }
@@ -157,8 +158,8 @@ TEST(file_has_limits)
 
     assert_true(reads_lines(4, "link ", KEY));
     assert_false(reads_lines(5, "link ", KEY));
-    assert_string_equal(why,
-                        ", line 5: the file has more than 4 'link KEY' lines");
+    assert_string_equal(why, ", line 5: the secrets file has more than 4 TLS "
+                             "key lines ('link KEY'): delete the unused ones");
     assert_true(reads_lines(64, "read a ", TOKEN));
     assert_false(reads_lines(65, "read a ", TOKEN));
     assert_string_equal(why, ", line 65: the file has more than 64 tokens");

@@ -140,9 +140,9 @@ PAIR_TEST(a_follower_says_where_a_long_list_is, pair)
 {
     static const struct http_exchange ask[] = {
         {"GET", "/v1/session/list", NULL, 413,
-         "the list is over 16 MiB long: a follower cannot relay this many "
-         "sessions; ask the leader directly, or add ?stale to "
-         "read from the follower"}};
+         "the list is over 16 MiB long: the session list is too large to "
+         "forward from the leader. Ask the leader directly, or add ?stale to "
+         "read this server's own copy"}};
 
     begin_long_list(pair->leader);
     HTTP_RUN(pair->follower, ask);

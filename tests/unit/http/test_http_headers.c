@@ -200,7 +200,8 @@ HTTP_TEST_AS(a_refused_head_is_told_why, f, setup)
 #define LOCAL " HTTP/1.1\r\nHost: localhost:$P\r\n"
     static const struct http_rejection rows[] = {
         {403, "GET /cluster HTTP/1.1\r\nHost: evil.example\r\n\r\n",
-         "Host is not a name of this server: to allow this host name, start "
+         "Host is not a name of this server: the request's Host header has an "
+         "unknown host name. To allow it, start "
          "the server with --http-name NAME"},
         {403, GET "Origin: http://evil.example\r\n\r\n",
          "a web page of another server asks for this (Origin differs from "
@@ -209,13 +210,14 @@ HTTP_TEST_AS(a_refused_head_is_told_why, f, setup)
         {403, "GET /remove?id=a" LOCAL "Sec-Fetch-Site: cross-site\r\n\r\n",
          "a web page of another server asks for this"},
         {403, "GET /remove?id=a" LOCAL "User-Agent: Mozilla/5.0\r\n\r\n",
-         "this browser does not say whose page asks: the request could be "
-         "cross-site request forgery, so send it with curl instead"},
+         "this browser does not say whose page asks: the request has no Origin "
+         "header, so it could be cross-site request forgery; send it with "
+         "curl"},
         {400, "GET /livez HTTP/1.1\r\n\r\n",
          "there must be exactly one Host header"},
         {400, POST "Content-Length: 2\r\nTransfer-Encoding: chunked\r\n\r\n",
-         "the body has two lengths: send one Content-Length, or one "
-         "Transfer-Encoding"},
+         "the body has two lengths: the request has more than one "
+         "Content-Length or Transfer-Encoding header; send only one"},
         {400, POST "Transfer-Encoding: gzip\r\n\r\n",
          "Transfer-Encoding must be chunked"},
         {400, POST "Content-Length: x\r\n\r\n",
@@ -228,8 +230,8 @@ HTTP_TEST_AS(a_refused_head_is_told_why, f, setup)
         {413, POST "Content-Length: 99999999\r\n\r\n",
          "the body is over 8 MiB long: split it into smaller requests"},
         {400, "GET /livez HTTP/1.1\r\nHost: localhost:$P\nA: b\r\n\r\n",
-         "each line of the head must end in CR LF: this request has a line "
-         "that ends in LF alone"},
+         "each line of the head must end in CR LF: an HTTP header line ends in "
+         "LF alone"},
         {400, GET "A : b\r\n\r\n",
          "there must be no blank before the colon of a header: remove the "
          "space after the header name"},
@@ -254,14 +256,14 @@ HTTP_TEST_AS(a_refused_head_is_told_why, f, setup)
         {400, POST "Idempotency-Key: a:0\r\nContent-Length: 23\r\n\r\n" BODY,
          "Idempotency-Key is SESSION:NUMBER, with a session of PUT "
          "/v1/session/create and a number from 1: the header is malformed. "
-         "Create a session first, then send its id, a colon, and the write's "
-         "sequence number"},
+         "Send a session id, a colon, and the write's sequence number"},
         {409,
          POST "Idempotency-Key: "
               "00000000-0000-8000-8000-00000000000a:1\r\nContent-Length: "
               "23\r\n\r\n" BODY,
-         "the session of Idempotency-Key has ended: nothing was done. Create a "
-         "new session, and put its id in the Idempotency-Key header"},
+         "the session of Idempotency-Key has ended: the session named in that "
+         "header no longer exists, so nothing was done. Create a new session "
+         "and use its id"},
         {405, "PUT /key/a" LOCAL "Content-Length: 0\r\n\r\n",
          "allowed here: GET, HEAD, DELETE; to write, POST /key"},
         {404, "GET /nothing" LOCAL "\r\n",

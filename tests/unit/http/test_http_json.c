@@ -269,37 +269,42 @@ TEST(what_is_wrong_is_said)
     static const struct {
         const char *text, *reason;
     } bad[] = {
-        {"key=foo&value=bar",
-         "the body must be JSON: it begins with key=foo&value=bar"},
-        {" 'a'", "the body must be JSON: it begins with 'a'"},
+        {"key=foo&value=bar", "the body must be JSON: your request's body "
+                              "begins with key=foo&value=bar"},
+        {" 'a'", "the body must be JSON: your request's body begins with 'a'"},
         {" \n", "the body must be JSON: it is empty"},
-        {"\xc2\xa0{}",
-         "the body must be JSON: it begins with a no-break space: \xc2\xa0{}"},
+        {"\xc2\xa0{}", "the body must be JSON: your request's body begins with "
+                       "a no-break space: \xc2\xa0{}"},
         {"{\xe2\x80\x9ck\xe2\x80\x9d:1}",
-         "a name in double quotes is missing: at byte 2, the body has a "
+         "a name in double quotes is missing: the error is at byte 2, where "
+         "the body has a "
          "typographic "
          "quote, dash or space: \xe2\x80\x9ck\xe2\x80\x9d:1}"},
-        {"{\"a\":nul}",
-         "a value is missing or malformed: at byte 6, the body has nul}"},
-        {"{\"a\":1 \"b\":2}",
-         "a ',' or '}' is missing: at byte 8, the body has \"b\":2}"},
+        {"{\"a\":nul}", "a value is missing or malformed: the error is at byte "
+                        "6, where the body has nul}"},
+        {"{\"a\":1 \"b\":2}", "a ',' or '}' is missing: the error is at byte "
+                              "8, where the body has \"b\":2}"},
         {"[1", "a ',' or ']' is missing"},
         {"\"a", "a string does not end"},
-        {"{\"a\" 1}", "a ':' is missing: at byte 6, the body has 1}"},
-        {"\"\\u12\"",
-         "a \\u escape lacks its four digits: at byte 2, the body has \\u12\""},
+        {"{\"a\" 1}",
+         "a ':' is missing: the error is at byte 6, where the body has 1}"},
+        {"\"\\u12\"", "a \\u escape lacks its four digits: the error is at "
+                      "byte 2, where the body has \\u12\""},
         {"1234567890123456789012345678901234567890123456789012345678901234",
          "a number of more than 63 characters"},
-        {"{\"a\":1, }", "there is a ',' too many: at byte 9, the body has }"},
-        {"\"\xf6\"", "a string is not UTF-8: at byte 2, the body has 0xF6"},
-        {"\"C:\\dir\"", "JSON has no such escape (write a backslash twice): at "
-                        "byte 4, the body has \\dir\""},
-        {"\"a\nb\"", "a line end or control character in a string must be "
-                     "escaped, as in \\n: at byte 3, the body has 0x0A"},
+        {"{\"a\":1, }", "there is a ',' too many: the error is at byte 9, "
+                        "where the body has }"},
+        {"\"\xf6\"", "a string is not UTF-8: the error is at byte 2, where the "
+                     "body has 0xF6"},
+        {"\"C:\\dir\"", "JSON has no such escape (write a backslash twice): "
+                        "the error is at byte 4, where the body has \\dir\""},
+        {"\"a\nb\"",
+         "a line end or control character in a string must be "
+         "escaped, as in \\n: the error is at byte 3, where the body has 0x0A"},
         {"[1,1,1,1,1,1,1,1,1,1,1,1,1,1,1,1,1,1,1,1,1,1,1,1,1,1,1,1,1,1,1,1] "
          "x234567890123456789012345678901234567890123456789012345678901",
-         "something follows the JSON: at byte 67, the body has "
-         "x23456789012345678901234567890123456789012345678901234567890..."},
+         "something follows the JSON: the error is at byte 67, where the body "
+         "has x23456789012345678901234567890123456789012345678901234567890..."},
     };
     char reason[JSON_ERROR_BYTES];
 

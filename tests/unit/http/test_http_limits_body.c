@@ -97,8 +97,8 @@ HTTP_TEST_AS(bodies_at_one_time_have_a_bound, f, setup_small_memory)
         f,
         &(struct http_exchange){
             "POST", "/key", bigger, 503,
-            "too many large bodies at one time: the server has no room for "
-            "this request's body, so nothing was done; try again\n"},
+            "too many large bodies at one time: the server's memory for HTTP "
+            "request bodies is full, so nothing was done; try again\n"},
         1);
     http_fixture_await_idle(f, 1);
     (void)snprintf(head, sizeof(head),

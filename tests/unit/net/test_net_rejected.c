@@ -42,7 +42,7 @@ NET_TEST(of_two_processes_with_one_id_the_first_stays)
         test_peer_dial_address(second, sought, a->listen);
         UNTIL(test_peer_rejected(a) >= rejected + 4);
         UNTIL(count_of(second->all_logs,
-                       "knows another server with this server's id"));
+                       "reports that this server's id is already in use"));
     }
     t_u64_eq(count_of(a->all_logs, "two processes use server id"), 1);
     assert_non_null(strstr(a->all_logs, first->listen));
@@ -74,7 +74,7 @@ NET_TEST(only_a_living_member_keeps_its_double_out)
         UNTIL(test_peer_connected(b, 1)); /* the second one says nothing */
         UNTIL(mock_peer_closed(&others[i]));
         assert_int_equal(
-            count_of(b->all_logs, "another server with this server's id") > 0,
+            count_of(b->all_logs, "this server's id is already in use") > 0,
             i > 0);
         test_peer_dial(b, NULL, NULL, true);
         mock_peer_close(&others[i]);

@@ -121,7 +121,7 @@ TEMP_DIR_TEST(each_record_is_a_line, temp_dir)
         "         2      7  no-op\n"
         "         3      7  put a\\x20\\x3d=\\x1b[2J\\x5c=\n"
         "                   delete b\n"
-        "         3         truncation: this entry and all later ones were "
+        "         3         truncation: the entries from this index on were "
         "deleted\n"
         "         3      7  lock abc:5 session=abc l=\n");
     free(text);
@@ -155,8 +155,8 @@ TEMP_DIR_TEST(long_indexes_keep_the_columns, temp_dir)
     char *text = show(temp_dir, "log-00000002", CTL_OK);
 
     assert_string_equal(strchr(text, '\n') + 1,
-                        "A snapshot replaced the whole log before this file, "
-                        "so older log files are obsolete.\n"
+                        "The log restarts here after a snapshot, so all "
+                        "lower-numbered segments are obsolete.\n"
                         "           INDEX   TERM  ENTRY\n"
                         "1797832006535596      7  put "
                         "a\\x20\\x3d=\\x1b[2J\\x5c=\n"

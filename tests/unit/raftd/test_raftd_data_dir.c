@@ -126,11 +126,12 @@ TEST_AROUND(a_line_end_in_its_name_is_mended_as_told, set_up, tear_down)
         make_with_data(names[i][0]);
         snprintf(line, sizeof(line), "raftd %s", names[i][0]);
         check(line, 0,
-              "raftd accepts this name only because the directory already "
-              "holds data; the input contains a");
-        char *command = strstr(
-            flags_fixture.stderr_text,
-            "to fix the directory's name, stop this server and run: mv -T -- ");
+              "raftd still uses the directory so that its data stays "
+              "available, but you should rename it; the input contains a");
+        char *command =
+            strstr(flags_fixture.stderr_text,
+                   "to remove the control character from the directory's name, "
+                   "stop this server and run: mv -T -- ");
 
         assert_non_null(command);
         command = strstr(command, "mv ");

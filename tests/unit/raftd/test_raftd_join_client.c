@@ -135,7 +135,8 @@ TEST_AROUND(he_is_asked_as_raft_example_is, set_up, tear_down)
 
 #define STAYS                                                                \
     "raftd-2.raftd.default.svc.cluster.local:9081 has a cluster of its own " \
-    "and stays in it: to add that server, restart it with an empty directory"
+    "and stays in it: that server refused to join. To add it, restart it "   \
+    "with an empty data directory"
 
 TEST_AROUND(a_long_reason_is_kept_to_its_end, set_up, tear_down)
 {

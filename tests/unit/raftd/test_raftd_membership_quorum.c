@@ -105,7 +105,8 @@ static void is_refused(const char *why)
     "not heard: the leader cannot reach party. After the change, only 1 of 2 " \
     "members "                                                                 \
     "would be up, but writes need 2: nothing was changed. To force the "       \
-    "membership change, add ?force; writes then fail until a majority of the " \
+    "change, retry with ?force; writes then fail until a "                     \
+    "majority of the "                                                         \
     "new members is up"
 
 static const struct request_member one = {.id = 1}, two = {.id = AWAY},

@@ -69,6 +69,7 @@ TEST(a_long_pause_is_told)
     server.ticked_until_ns -= 60 * NS_PER_S;
     log_capture_start();
     server_on_message(&server, &heartbeat);
-    assert_logged("this process was paused or overloaded\" ms=60");
+    assert_logged("this process was paused or overloaded for longer than an "
+                  "election timeout\" ms=60");
     node_fixture_destroy(&node_fixture);
 }

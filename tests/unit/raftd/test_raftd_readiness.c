@@ -40,8 +40,8 @@ static void given_blank(void)
 TEMP_DIR_TEST(the_whole_reason_is_shown, temp_dir)
 {
     static const char says[] =
-        " already belongs to a cluster. To add this server to that cluster, "
-        "send PUT /cluster to one of its members";
+        " already belongs to a cluster. To add this server to the existing "
+        "cluster, send PUT /cluster to one of its members";
     const struct test_peer *other = test_peer_create_open(2, 7);
     struct test_peer *self = test_peer_create_open(1, 0);
     const char *behind_127 = other->listen + 3;

@@ -73,8 +73,8 @@ TEST(fig2_ps1_what_is_not_on_disk_is_seen)
     const struct sim_disk later = {.current_term = 6};
 
     send_with_disk(&vote, &old_term,
-                   "Fig2:PS.1: S1 sent a message to S2 too early: the sender "
-                   "had not yet saved its term");
+                   "Fig2:PS.1: S1 sent a message to S2 too early: the message "
+                   "carries a term that was not yet on the sender's disk");
     send_with_disk(&vote, &no_vote,
                    "Fig2:PS.1: S1 sent a message to S2 too early: the sender "
                    "had not yet saved its vote");
@@ -84,8 +84,8 @@ TEST(fig2_ps1_what_is_not_on_disk_is_seen)
     send_with_disk(&vote, &all, NULL);
     send_with_disk(&vote, &later, NULL);
     send_with_disk(&numbered, &old_term,
-                   "Fig2:PS.1: S1 sent a message to S2 too early: the sender "
-                   "had not yet saved its latest");
+                   "Fig2:PS.1: S1 sent a message to S2 too early: the message "
+                   "depends on a term, vote or log change that was not yet on");
     send_with_disk(&numbered, &all, NULL);
     send_with_disk(&acknowledged, &all,
                    "Fig2:PS.1: S1 sent a message to S2 too early: the sender "

@@ -84,13 +84,13 @@ TEST_AROUND(disk_lacks_entries, begin, end)
 TEST_AROUND(snapshot_is_of_another_index, begin, end)
 {
     meta()->last_index = 4;
-    assert_found("the state in the snapshot ends at a different entry");
+    assert_found("its contents reflect the log up to a different entry");
 }
 
 TEST_AROUND(snapshot_is_of_another_term, begin, end)
 {
     meta()->last_term = 1;
-    assert_found("the state in the snapshot ends at a different entry");
+    assert_found("its contents reflect the log up to a different entry");
 }
 
 TEST_AROUND(snapshot_has_other_members, begin, end)
@@ -114,7 +114,8 @@ TEST_AROUND(disk_has_another_snapshot_than_the_core, begin, end)
         .config = *raft_node_config(executor.server.node)};
 
     t_u64_eq(raft_node_snapshot_taken(executor.server.node, &newer), RAFT_OK);
-    assert_found("up to entry 4, but the snapshot on its disk ends at entry 3");
+    assert_found(
+        "ends at entry 4, but the snapshot on its disk ends at entry 3");
 }
 
 /* keep_entries: entry 3 is in both. */
@@ -175,7 +176,7 @@ TEST_AROUND(node_sends_before_the_disk_is_done, begin, end)
         &executor, &(struct executor_event){.type = EXECUTOR_TIMEOUT}));
     assert_string_equal(
         executor.violation,
-        "Fig2:PS.1: the rule to persist state before responding is violated: "
-        "S1 sent a message to S2 too early: the sender had not yet saved its "
-        "latest term, vote or log changes to disk");
+        "Fig2:PS.1: a server must save its state before responding, but S1 "
+        "sent a message to S2 too early: the message depends on a term, vote "
+        "or log change that was not yet on the sender's disk");
 }

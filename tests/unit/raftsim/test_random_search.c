@@ -177,7 +177,7 @@ TEST(what_never_came_up_is_named)
     assert_int_equal(fclose(out), 0);
     assert_string_equal(
         text,
-        "never happened: server pauses (the clock jumps ahead on resuming)\n"
+        "never happened: pauses of a server (its clock then jumps ahead)\n"
         "never happened: Fig2:AE.4 taken\n"
         "never happened: Sec542:CM.1 declined\n");
     free(text);

@@ -111,7 +111,7 @@ TEST(each_input_of_a_core_is_an_event)
     tui_assert_shows(&tui,
                      " in flight 2 *S1>S2,S3 request-vote term=1 last=0:0\n");
     tui_assert_shows(&tui, " event 3      tick S1 candidate term=1\n");
-    tui_assert_shows(&tui, " why S1 Fig2:FLW.2 A follower that neither hears");
+    tui_assert_shows(&tui, " why S1 Fig2:FLW.2 If an election timeout passes");
     tui_press(&tui, "N");
     tui_assert_shows(&tui, " event 5/6\n");
     tui_assert_shows(&tui, " event 5      deliver S1 follower term=2\n");
@@ -120,8 +120,8 @@ TEST(each_input_of_a_core_is_an_event)
     tui_press(&tui, "B");
     tui_assert_shows(&tui, " event 3/6\n");
     tui_press(&tui, ":r/");
-    tui_assert_shows(&tui, "\n this key does not work on a recorded trace; "
-                           "press n or b to step through it");
+    tui_assert_shows(&tui, "\n that keystroke does not work on a recorded "
+                           "trace; press n (next) or b (back)");
     tui_close(&tui);
     forget(&t);
 }
@@ -164,7 +164,8 @@ TEST(without_a_terminal_the_marks_are_printed)
         {false, false, NULL, RAFTSIM_OK,
          "1970-01-01T00:00:00.003Z event 3: tick S1 candidate term=1\n", ""},
         {false, false, NULL, RAFTSIM_OK,
-         "The replay matches the trace of every server.\n", ""},
+         "The replay matches what every server recorded in its trace files.\n",
+         ""},
         {true, false, NULL, RAFTSIM_FAILED,
          "event 5: deliver S1 follower term=2", "another version of raftd"},
         {false, true, NULL, RAFTSIM_OK, "event 3: tick S1 candidate term=1\n",

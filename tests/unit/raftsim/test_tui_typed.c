@@ -128,7 +128,7 @@ TEST(a_new_story_is_saved_and_no_file_is_lost)
 
     close(mkstemp(path));
     pty_open(&pty, NULL, NULL);
-    pty_wait_for(&pty, "press : and type the first event");
+    pty_wait_for(&pty, "press ':' and type the first command");
     pty_type(&pty, ":elect S1\r");
     pty_wait_event(&pty, 1);
     snprintf(line, sizeof(line), ":save %s\r", path);

@@ -175,7 +175,8 @@ static unsigned long long read_all(unsigned long long line_count)
         } else {
             assert_int_equal(sscanf(said_so, "msg=\"dropped %llu", &more), 1);
             assert_non_null(
-                strstr(said_so, "stderr did not accept the log lines in time"));
+                strstr(said_so, "stderr was too slow or not writable, so these "
+                                "log lines were lost"));
             dropped += more;
         }
     }

@@ -204,9 +204,10 @@ TEST(options_are_validated)
          "election_timeout_ms must be between 60 and 60000"},
         {{.listen_address = "0.0.0.0:1"}, ""},
         {{.listen_address = "0.0.0.0:0"},
-         "listen_address '0.0.0.0:0' is not host:port with a nonzero port"},
+         "listen_address '0.0.0.0:0' must be host:port, and the port must not "
+         "be 0"},
         {{.listen_address = "7001"},
-         "listen_address '7001' is not host:port with a nonzero port"},
+         "listen_address '7001' must be host:port, and the port must not be 0"},
     };
     const struct replica_settings settings = {.machine = &counter_machine,
                                               .directory = "d",

@@ -145,9 +145,9 @@ TEST(storage_impossible_durable_offsets_are_refused)
 {
     const struct record mark = {.type = RECORD_MARK};
 
-    refused(&mark, 0, "fsynced, and that offset is out of range");
-    refused(&mark, FIRST_AT + 8, "fsynced, and that offset is out of range");
-    refused(&mark, UINT32_MAX, "fsynced, and that offset is out of range");
+    refused(&mark, 0, "fsync offset in its header is out of range");
+    refused(&mark, FIRST_AT + 8, "fsync offset in its header is out of range");
+    refused(&mark, UINT32_MAX, "fsync offset in its header is out of range");
 }
 
 static void header_refused(uint32_t number, raft_index first_index)

@@ -172,7 +172,7 @@ TEST(p14_damaged_snapshot_that_is_needed_is_refused)
         assert_non_null(strstr(fixture.error.text,
                                "d/snapshot-000000000000000f at offset "));
         assert_non_null(
-            strstr(fixture.error.text, "was in that corrupt snapshot file"));
+            strstr(fixture.error.text, "was in the corrupt snapshot"));
         fault_files_flip(fixture.disk, "snapshot-000000000000000f", (size_t)at,
                          4);
     }

@@ -158,10 +158,10 @@ TEST(received_one_leaves_room_for_the_log)
     fault_files_set_free_space(fixture.disk, free_space - 1);
     assert_false(receive(&fixture));
     assert_int_equal(fixture.error.errno_value, ENOSPC);
-    (void)snprintf(needed, sizeof(needed), "needs %lld bytes of disk space",
+    (void)snprintf(needed, sizeof(needed), "%lld bytes must be free",
                    (long long)free_space);
     assert_non_null(strstr(fixture.error.text, needed));
-    (void)snprintf(needed, sizeof(needed), "only %lld are free",
+    (void)snprintf(needed, sizeof(needed), "but only %lld are",
                    (long long)free_space - 1);
     assert_non_null(strstr(fixture.error.text, needed));
     nothing_is_left_of_it(&fixture);

@@ -205,8 +205,8 @@ TEST(nothing_is_done_after_leaving)
         storage_force_new_cluster(fixture.storage, 99, &fixture.error), -1);
     assert_non_null(
         strstr(fixture.error.text,
-               "the open log belongs to a cluster that this server has left: "
-               "call storage_close(), then storage_open()"));
+               "this storage handle still refers to the cluster that the "
+               "server has left: call storage_close(), then storage_open()"));
     storage_fixture_close(&fixture);
     t_u64_eq(fault_files_operations(fixture.disk), operations);
     bootstrap_fixture_assert_identity(&fixture, OTHER_CLUSTER, false);
