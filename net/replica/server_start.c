@@ -67,9 +67,9 @@ static int check_machine_name(struct server *server)
         return server_fail(
             EXIT_CORRUPT, "the data directory belongs to another program",
             error.text,
-            "in struct replica_settings, set .directory to this program's own "
-            "data directory, or set .machine_name to the name of the state "
-            "machine that wrote the data");
+            "set replica_settings.directory to this program's own data "
+            "directory, or set replica_options.machine_name to the name of the "
+            "state machine that wrote the data");
     }
     return 0;
 }
