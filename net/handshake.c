@@ -22,8 +22,8 @@ static const char *check_server_ids(const struct net *net,
     }
     if (to != RAFT_NO_SERVER && to != net->self.server_id) {
         snprintf(text, NET_REASON_BYTES,
-                 "server %016llx tried to reach server %016llx at this "
-                 "address, but this server has a different id",
+                 "server %016llx tried to reach server %016llx, but this "
+                 "server's id differs",
                  (unsigned long long)frame->hello.server_id,
                  (unsigned long long)to);
         return text;

@@ -175,8 +175,8 @@ static void narrate_vote(const struct step *step)
          * (RV_1). */
         NARRATE(step, SENTENCE_MINOR,
                 "@ vote(s) for S%llu while in term %llu, although the request "
-                "is for term %llu. This is possible only because the scenario "
-                "disables a Raft rule that compares terms.",
+                "is for term %llu. Correct Raft votes only when the two terms "
+                "are equal.",
                 from, (ull)step->after->current_term, (ull)rv->asked_term);
     } else if (has_rule(step, RV_2, true)) {
         NARRATE(step, SENTENCE_MINOR, "@ vote(s) for S%llu in term %llu.", from,

@@ -314,8 +314,8 @@ int join_client_start(struct join_client *join_client)
     log_begin(&line, LOG_INFO,
               atomic_load(&join_client->probe_cluster_id) == 0
                   ? "asking to join a cluster"
-                  : "checking whether another server restored the same backup, "
-                    "because each restore creates a separate cluster");
+                  : "checking whether another server created a separate "
+                    "cluster from the same data");
     log_text(&line, "asked", join_client->addresses);
     log_text(&line, "as", join_client->name);
     log_text(&line, "raft", join_client->raft_address);

@@ -28,9 +28,10 @@ const struct server_advice raftd_advice = {
     .corrupt = "the data directory is corrupt",
     .to_recover =
         "if a majority of the voters still have their data, empty this "
-        "server's data directory and add the server to the cluster again; "
-        "never use an older copy of the directory (docs/membership.md). "
-        "Otherwise, run raftd --force-new-cluster to see what can be recovered",
+        "server's data directory and add the server to the cluster again as a "
+        "new member; never use an older copy of the directory "
+        "(docs/membership.md). Otherwise, or if this was the only voter, run "
+        "raftd --force-new-cluster to see what can be recovered",
     .if_majority_lost = "",
     .too_few_threads = "cannot start enough threads: raise the system's limit "
                        "on threads, or lower --http-workers"};

@@ -265,8 +265,8 @@ static void compare_output(struct plugin_state *plugin_state, size_t copy_index,
             : copy_index == COPY_SECOND
                 ? "Results must not depend on a clock, a static variable or a "
                   "pointer's value."
-                : "Likely causes: a kept pointer to apply()'s input; a clock "
-                  "or static variable; save() changing the state.");
+                : "Likely causes: a kept input pointer, a clock, a static "
+                  "variable, or save() changing the state.");
     }
 }
 

@@ -138,8 +138,8 @@ static void warn_of_ttl(const struct http_request *request)
         !atomic_exchange(&http->warned_of_ttl, true)) {
         http->settings.warn(
             "?ttl= is ignored, so the key will not expire: keys have no TTL of "
-            "their own. Attach the key to a session (a lease) that has a TTL "
-            "(see docs/http-api.md)");
+            "their own. Lock the key with a session that has a TTL and "
+            "Behavior=delete (see docs/http-api.md)");
     }
 }
 

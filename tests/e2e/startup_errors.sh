@@ -153,7 +153,7 @@ like "a damaged log: names the file" "$said" \
     "*\"the data directory is corrupt\"*$(basename "$file")*"
 like "a damaged log: names the offset" "$said" "*offset*"
 like "a damaged log: an older copy is no way out" "$said" \
-    "*next=*empty this server's data directory*never use an older copy*docs/membership.md*Otherwise*force-new-cluster*"
+    "*next=*empty this server's data directory*never use an older copy*docs/membership.md*Otherwise*only voter*force-new-cluster*"
 cp "$work/copy" "$file"
 start_alone "$work/one" --election-timeout 150-300 --heartbeat 50
 served_thrice() { (($(grep -c 'msg="server started"' "${log[1]}") == 3)) && served; }

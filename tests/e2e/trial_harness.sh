@@ -45,7 +45,7 @@ while read -r bug seed message; do
     like "$bug: raftsim describes the failure" "$code $output" \
         "0 *state machine reported: ${message%%:*}*"
 done <<'END'
-keeps          1  nondeterministic result: *a kept pointer to apply()
+keeps          1  nondeterministic result: *a kept input pointer
 rand           1  rand() in apply():
 static         1  nondeterministic result: *a static variable or
 long-answer    1  buffer overflow: apply() wrote past

@@ -132,8 +132,8 @@ static void explain_active_leader(const struct step_view *step_view)
                 from, step_view->id, (ull)leader);
     } else {
         fprintf(step_view->out,
-                "S%llu's vote request is ignored: the receiver, S%llu, does "
-                "not vote while a leader may still hold a read lease",
+                "S%llu's vote request is ignored, because S%llu may have "
+                "recently heard from a leader",
                 from, step_view->id);
     }
 }

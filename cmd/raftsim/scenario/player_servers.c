@@ -76,11 +76,9 @@ static enum player_result parse_torn_write(struct player *player, bool *half,
                               "must be torn, torn=W,E,H or lost=N");
     }
     if (!word_to_numbers(value, numbers, 3)) {
-        return player_invalid(
-            player, word,
-            "torn=W,E,H needs three numbers, as in torn=2,3,1. They say what "
-            "survives the crash: W whole pending writes, then E log entries of "
-            "the interrupted write, then H later updates of the term and vote");
+        return player_invalid(player, word,
+                              "torn=W,E,H needs three numbers, as in "
+                              "torn=2,3,1; docs/scenarios.md explains them");
     }
     torn->writes = (size_t)numbers[0];
     torn->entries = (size_t)numbers[1];

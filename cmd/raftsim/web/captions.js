@@ -116,8 +116,8 @@ const CAPTIONS = {
   disk: diskCaption,
   persist: ([server, count]) => `The disk of ${server} completes ${count ? countText(count, 'pending write') : 'its pending writes'}.`,
   machine: ([set, mode]) => (mode === 'at-once' ? `From now on, committed entries on ${serversText(set)} are applied immediately.`
-    : `From now on, committed entries on ${serversText(set)} are applied slowly. A server applies only a few each time it receives a message, a clock tick or an “apply” command.`),
-  apply: ([server]) => `${server} applies the next few committed entries that were waiting.`,
+    : `From now on, committed entries on ${serversText(set)} are applied slowly. A server applies one batch each time it receives a message, a clock tick or an “apply” command.`),
+  apply: ([server]) => `${server} applies its next batch of committed entries.`,
   snapshot: ([server]) => `The scenario asks ${server} to take a snapshot of its state machine.`,
   publish: ([server]) => `${server} finishes writing its snapshot to disk.`,
   crash: ([set]) => `The scenario crashes ${serversText(set)}.`,

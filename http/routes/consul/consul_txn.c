@@ -173,8 +173,8 @@ static const char *read_operation(const cJSON *json, struct parsed *parsed,
         }
     }
     if (has_misnamed_value(json, op->type)) {
-        return "the \"Value\" field seems to be misspelled: it is missing, and "
-               "the operation has an unknown field";
+        return "Value is missing and another field is unknown: check the "
+               "spelling of \"Value\"";
     }
     op->key = (const uint8_t *)key;
     op->key_bytes = strlen(key);
@@ -398,9 +398,9 @@ static void put_response(struct http_request *request, FILE *out,
         (void)fputs("{\"Results\":null,\"Errors\":[", out);
         if (!put_errors(out, t)) {
             (void)fputs(
-                "{\"OpIndex\":0,\"What\":\"this Idempotency-Key belongs to a "
-                "transaction that already failed, and a transaction runs only "
-                "once. The original error is no longer known\"}",
+                "{\"OpIndex\":0,\"What\":\"this is a retry of a transaction "
+                "that failed when it was first sent: a transaction runs only "
+                "once, and the original error is no longer known\"}",
                 out);
         }
         (void)fputs("]}", out);

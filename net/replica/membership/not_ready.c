@@ -91,10 +91,8 @@ static void write_join_advice(const struct server *server, const char *prefix,
                  "to be added",
                  prefix);
     } else if (server->join.is_requesting) {
-        snprintf(reason, bytes,
-                 "%s this server is asking to join the cluster, but the last "
-                 "attempt failed: %s",
-                 prefix, rejection);
+        snprintf(reason, bytes, "%s its request to join failed: %s", prefix,
+                 rejection);
     } else {
         snprintf(reason, bytes, "%s %s", prefix,
                  server->options->advice->to_join);
@@ -174,8 +172,8 @@ void not_ready_leaderless_reason(const struct server *server, char *reason,
         write_slow_vote_reason(&voters, status.writes_vote, reason, bytes);
     } else if (voters.yes >= voters.majority) {
         snprintf(prefix, sizeof prefix,
-                 "no leader is known yet: %zu of %zu members up, so an "
-                 "election should finish soon. If this persists, this server "
+                 "no leader is known yet: %zu of %zu members up. If this "
+                 "persists, this server "
                  "may have been removed from the cluster:",
                  voters.yes, voters.voters);
         write_join_advice(server, prefix, reason, bytes);

@@ -67,9 +67,9 @@ bool self_bootstrap_must_yield(const struct server *server, char *reason,
 
     if (join_flag == NULL) {
         snprintf(reason, bytes,
-                 "the server at %s belongs to another cluster, which lists "
-                 "this server's address as a member. %s. If that cluster is "
-                 "obsolete, stop it",
+                 "a member of another cluster, at %s, looks for the server "
+                 "that was here: that cluster lists this server's address as a "
+                 "member. %s. If that cluster is obsolete, stop it",
                  self_bootstrap->expected_by.raft_address,
                  server->options->advice->to_add);
         return true;

@@ -270,7 +270,7 @@ bool target_config_has_quorum(const struct server *server, char *reason,
     const struct raft_change *const wanted = &server->changes.wanted;
     const size_t count = wanted->member_count, majority = count / 2 + 1;
     size_t reachable = 0, used = 0;
-    char unreachable[160] = "";
+    char unreachable[128] = "";
 
     for (size_t i = 0; i < count; i++) {
         const struct raft_member *const member = &wanted->members[i];
@@ -293,8 +293,7 @@ bool target_config_has_quorum(const struct server *server, char *reason,
     if (force_option != NULL) {
         used = strlen(reason);
         snprintf(reason + used, bytes - used,
-                 ". To force the change, retry with %s; writes then fail until "
-                 "a majority of the new members is up",
+                 ". %s forces it, but writes then fail until a majority is up",
                  force_option);
     }
     return reachable >= majority;

@@ -168,7 +168,7 @@ class Without(Student):
         for tag, effect in EFFECTS.items():
             browser.run('goWithout(...arguments)', tag, SEED)
             browser.until("TRIAL.exec(played)?.[3] === arguments[0] && story.includes('found this violation after trying')", tag, seconds=120)
-            self.assertLessEqual(browser.run('return Number(/tried (\\d+)/.exec(story)[1])'), MAX_SCENARIOS)
+            self.assertLessEqual(browser.run('return Number(/after trying (\\d+)/.exec(story)[1])'), MAX_SCENARIOS)
             browser.until("document.querySelector('#now.problem') && !time.isRunning")
             self.assertIn('Fig3:', browser.run('return whole.error'))
             browser.click('#switch [role]')

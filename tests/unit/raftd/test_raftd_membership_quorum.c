@@ -104,10 +104,8 @@ static void is_refused(const char *why)
 #define REFUSED                                                                \
     "not heard: the leader cannot reach party. After the change, only 1 of 2 " \
     "members "                                                                 \
-    "would be up, but writes need 2: nothing was changed. To force the "       \
-    "change, retry with ?force; writes then fail until a "                     \
-    "majority of the "                                                         \
-    "new members is up"
+    "would be up, but writes need 2: nothing was changed. ?force forces it, "  \
+    "but writes then fail until a majority is up"
 
 static const struct request_member one = {.id = 1}, two = {.id = AWAY},
                                    three = {.id = HEARD};

@@ -194,7 +194,7 @@ TEST(prefixed_lines_are_checked_in_their_variant_only)
 
     assert_string_equal(
         play("without", &failing),
-        "'S1.term=9': expectation failed: on S1, the field `term` is 1");
+        "'S1.term=9': expectation failed: on S1, the actual value is 1");
     assert_string_equal(play("with", &failing), "");
     assert_string_equal(play("without", &impossible), "");
     assert_string_equal(play("with", &impossible),
