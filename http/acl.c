@@ -222,8 +222,8 @@ int acl_reject_key(struct http_request *request)
     char reason[HTTP_PREFIX_BYTES + 96];
 
     (void)snprintf(reason, sizeof(reason),
-                   "this token is for keys that begin with %s: access to other "
-                   "keys is denied",
+                   "this token is for keys that begin with %s: it cannot "
+                   "access the rest of the key-value store",
                    request->acl_entry.prefix);
     return acl_reject(request, 403, reason);
 }

@@ -121,9 +121,9 @@ void blocking_query_free_workers(struct http *http)
 
     if (woken > 0 && http->settings.warn != NULL &&
         !atomic_exchange(&http->warned_of_few_workers, true)) {
-        http->settings.warn("all HTTP workers are busy, so requests that wait "
-                            "for a key to change are being answered before "
-                            "their timeout: raise --http-workers to about 1.25 "
-                            "times the number of client connections");
+        http->settings.warn(
+            "all HTTP workers are busy, so requests that wait for a key to "
+            "change are being cut short: raise --http-workers to about 1.25 "
+            "times the number of client connections");
     }
 }

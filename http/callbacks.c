@@ -90,9 +90,8 @@ static int respond_to_civetweb_error(struct mg_connection *connection,
         respond_error(
             &request, 431,
             "the request head does not end, within 16 KiB or in time, or holds "
-            "control characters (a tab is one): the HTTP headers were too "
-            "long, arrived too slowly, or contained a control character. Send "
-            "at most 16 KiB of headers, without tabs");
+            "control characters (a tab is one): send at most 16 KiB of HTTP "
+            "headers, promptly and without tabs or other control characters");
     } else if (status == 411) {
         respond_error(&request, 400, "Content-Length must be a number");
     } else if (encoding != NULL && strcasecmp(encoding, "chunked") != 0) {

@@ -370,8 +370,8 @@ static const char *check_lines(const struct mg_request_info *info)
         const char *after_colon = name + strlen(name) + 1;
 
         if (name != line) {
-            return "each line of the head must end in CR LF: an HTTP header "
-                   "line ends in LF alone";
+            return "each line of the head must end in CR LF: your request has "
+                   "a header line that ends in LF alone";
         }
         if (value > after_colon && *after_colon == 0) {
             return "there must be no blank before the colon of a header: "

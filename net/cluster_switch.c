@@ -69,7 +69,7 @@ const char *net_switch_on_declined(struct net_peer *peer)
 {
     peer->declined = true;
     return "the peer cannot be added, because it belongs to another cluster "
-           "and declined to leave";
+           "and refused to join this one";
 }
 
 /* ---- Incoming switch requests -------------------------------------------- */

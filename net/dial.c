@@ -60,7 +60,7 @@ const char *net_dial_error(struct net *net, const struct net_peer *peer,
                            int error)
 {
     static const char hint[] =
-        "; the peer's host is IPv6-only, but Raft uses IPv4";
+        "; the peer is IPv6-only, but this server uses IPv4";
     const size_t used = strlen(net_error_text(net, error));
 
     if (peer->only_ipv6) {

@@ -52,7 +52,7 @@ static const char *handle_frame(struct net *net,
     net->stats.frames_received++;
     if (frame->route.sequence <= connection->last_sequence) {
         net->stats.frames_rejected++;
-        return "a frame's sequence number did not increase";
+        return "a message from the peer was repeated or out of order";
     }
     connection->last_sequence = frame->route.sequence;
     net->stats.last_sequence = frame->route.sequence;

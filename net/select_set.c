@@ -7,10 +7,9 @@
 #include <limits.h>
 #include <stdlib.h>
 
-_Static_assert(
-    sizeof(fd_set) * CHAR_BIT == FD_SETSIZE,
-    "unsupported platform: this file treats an array of fd_sets as one bitmap, "
-    "so it must be ported if fd_set is not exactly FD_SETSIZE bits long");
+_Static_assert(sizeof(fd_set) * CHAR_BIT == FD_SETSIZE,
+               "unsupported platform: this file requires fd_set to be exactly "
+               "FD_SETSIZE bits long");
 
 void net_select_clear(struct net_select_set *set)
 {

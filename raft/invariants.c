@@ -61,9 +61,9 @@ static void check_snapshot(const struct raft *r)
     raft_assert_or(
         raft_log_has(&r->log, s->last_index, s->last_term),
         "the log has no entry with the snapshot's last index and term");
-    raft_assert_or(
-        s->config.index <= s->last_index,
-        "the snapshot's configuration index is above its last included index");
+    raft_assert_or(s->config.index <= s->last_index,
+                   "the snapshot's configuration comes from after its last "
+                   "included entry");
     raft_assert_or(r->receiving.bytes_stored <= r->receiving.file_bytes,
                    "received more bytes than the snapshot contains");
 }
@@ -77,9 +77,8 @@ static void check_leader(const struct raft *r)
     for (size_t slot = 0; slot < r->config.member_count; slot++) {
         raft_assert_or(r->match_index[slot] <= last_index,
                        "match_index is past the end of the leader's log");
-        raft_assert_or(
-            r->next_index[slot] <= last_index + 1,
-            "next_index is too far past the end of the leader's log");
+        raft_assert_or(r->next_index[slot] <= last_index + 1,
+                       "next_index is above the leader's last log index + 1");
         /* next_index must stay above match_index, but we can assert that only
          * with options.lease. Without that option, the leader never resets
          * match_index when a follower's disk loses entries, although next_index

@@ -76,7 +76,7 @@ enum raft_rule_kind {
   X(IS_5,  "Fig13:IS.5", GUARD, "A received snapshot replaces the follower's state only if it is newer than that state.") \
   X(IS_6,  "Fig13:IS.6", GUARD, "If the log contains the snapshot's last entry, the entries after it are retained.") \
   X(IS_7,  "Fig13:IS.7", ACT,   "If the log does not contain the snapshot's last entry, the entire log is discarded.") \
-  X(IS_8,  "Fig13:IS.8", ACT,   "The state machine and the configuration are reset from the snapshot.") \
+  X(IS_8,  "Fig13:IS.8", ACT,   "A follower that installs a snapshot loads its state machine and configuration from it.") \
   X(CL_1,  "Sec8:CL.1",  GUARD, "Only the leader accepts client requests. Other servers reject them and name the leader they know.") \
   X(CL_2,  "Sec8:CL.2",  GUARD, "A command retried with the same serial number gets the original response and is not executed again.") \
   X(CL_3,  "Sec8:CL.3",  ACT,   "A new leader appends a no-op entry, to find out which entries are committed.") \
@@ -88,9 +88,9 @@ enum raft_rule_kind {
   X(TR_3,  "D3.10:TR.3", ACT,   "A leadership transfer that takes longer than an election timeout is aborted.") \
   X(CQ_1,  "D6.2:CQ.1",  GUARD, "A leader that has not heard from a majority for an election timeout steps down (CheckQuorum).") \
   X(LS_1,  "D6.4:LS.1",  GUARD, "A leader serves reads without heartbeats only during a lease: a majority's promise to elect no one else.") \
-  X(LS_2,  "D6.4:LS.2",  ACT,   "A restarted server waits before voting, because a leader's read lease may rely on it. (Not in the paper.)") \
+  X(LS_2,  "D6.4:LS.2",  ACT,   "A restarted server delays voting until any leader's read lease has expired. (Not in the paper.)") \
   X(PV_1,  "D9.6:PV.1",  ACT,   "Before it increments its term, a server asks the others whether they would vote for it (PreVote).") \
-  X(PV_2,  "D9.6:PV.2",  GUARD, "A server grants a PreVote only for a higher term and an up-to-date log, and never while saving a vote.") \
+  X(PV_2,  "D9.6:PV.2",  GUARD, "A server grants a PreVote only for a higher term and an up-to-date log, once its own vote is on disk.") \
   X(PV_3,  "D9.6:PV.3",  GUARD, "A server starts the real election only after it has pre-votes from a majority.") \
   X(FC_1,  "D10.2:FC.1", GUARD, "Flow control limits the unacknowledged entries in flight to each follower.") \
   X(ES,    "Fig3:ES",    PROPERTY, "Election Safety: at most one leader can be elected in a term.") \

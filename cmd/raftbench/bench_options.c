@@ -35,8 +35,8 @@ static const struct option_spec specs[] = {
     {.name = "secrets",
      .argument = "FILE",
      .group = servers,
-     .help = "Authenticate with the first admin token in this file, which is "
-             "the servers' --secrets file.",
+     .help = "Authenticate with the first admin token in FILE. Use the same "
+             "file as for raftd --secrets.",
      .type = OPTION_STRING,
      .environment = "RAFTD_SECRETS",
      .destination = &settings.secrets},
@@ -220,23 +220,23 @@ static const struct option_spec specs[] = {
      .default_text = "false"},
     {.name = "first-write",
      .group = instead,
-     .help = "Retry a write to the key \"probe\" until it is acknowledged, and "
-             "print the elapsed milliseconds.",
+     .help = "Measure how many milliseconds pass until the cluster accepts a "
+             "write, as after a failover. This writes the key \"probe\".",
      .type = OPTION_FLAG,
      .destination = &settings.first_write,
      .default_text = "false"},
     {.name = "since",
      .argument = "NS",
      .group = instead,
-     .help = "Make --first-write measure the time from NS, not from the start "
-             "of raftbench, until a write succeeds. NS is in nanoseconds since "
-             "1970 (`date +%s%N`).",
+     .help = "Set the start time for --first-write, in nanoseconds since 1970 "
+             "(`date +%s%N`). The default is the time when raftbench starts.",
      .type = OPTION_STRING,
      .destination = &settings.since},
     {.name = "free-ports",
      .argument = "N",
      .group = instead,
-     .help = "Print this many free loopback ports.",
+     .help =
+         "Print N free loopback ports, for scripts that start test servers.",
      .type = OPTION_U32,
      .destination = &settings.free_port_count,
      .min = 1,
@@ -268,8 +268,8 @@ static const struct option_spec specs[] = {
     {.name = "label",
      .argument = "TEXT",
      .group = output,
-     .help = "Name the row of results TEXT. This applies to a load test, and "
-             "to a measurement given with --figure.",
+     .help = "Use TEXT as the label of the result row that a load test or "
+             "--figure prints.",
      .type = OPTION_STRING,
      .destination = &settings.label},
     {.name = "json",

@@ -53,7 +53,7 @@ static int print_records(const struct ctl *c, const char *path,
     fprintf(c->out, "%s: segment %" PRIu32 ", starting at index %" PRIu64 "\n",
             path, reader->header.number, first);
     if (reader->header.is_reset) {
-        fputs("The log restarts here after a snapshot, so all lower-numbered "
+        fputs("A snapshot replaced the log before this segment, so earlier "
               "segments are obsolete.\n",
               c->out);
     }

@@ -52,12 +52,12 @@ static bool all_can_read(struct raftd *raftd, struct request *write_request,
                 &raftd->server, write_request, REQUEST_UNREACHABLE,
                 protocol_version == 0
                     ? "%s is not connected, and may be too old to read this "
-                      "write: its raftd version is unknown, and sessions and "
-                      "transactions need a recent version on every member. "
-                      "Start that server, then try again"
-                    : "%s is too old to read this write: its raftd version "
-                      "does not support this use of sessions or transactions. "
-                      "Upgrade raftd on that server, then try again",
+                      "write: the write uses sessions or transactions, which "
+                      "need a recent raftd on every member. Start that server, "
+                      "then try again"
+                    : "%s is too old to read this write: the write uses a "
+                      "session or transaction feature that its raftd version "
+                      "lacks. Upgrade raftd on that server, then try again",
                 member->name[0] != '\0' ? member->name : member->address);
             return false;
         }

@@ -30,12 +30,12 @@ static bool read_file(struct raftd *raftd, char *reason, size_t bytes)
     }
     if (new.acl_count > 0 && new.key_count == 0 &&
         !endpoint_is_loopback(options->server.raft_listen)) {
-        snprintf(
-            reason, bytes,
-            "%s has client access tokens but no TLS key, so anyone could pose "
-            "as a server at the Raft address %s and steal the tokens. Add the "
-            "TLS key line (\"link KEY\") that raftd --new-secrets prints",
-            options->secrets, options->server.raft_listen);
+        snprintf(reason, bytes,
+                 "%s has client access tokens but no TLS key, so anyone could "
+                 "pose as a server at the Raft address %s and steal the "
+                 "tokens. Run raftd --new-secrets, and add its line that "
+                 "starts with \"link\" to the file",
+                 options->secrets, options->server.raft_listen);
         return false;
     }
     raftd->auth.secrets = new;

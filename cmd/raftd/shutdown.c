@@ -11,12 +11,12 @@
  * and stopping threads. All steps together may take only 3 seconds after POST
  * /shutdown, or 5 seconds after a signal. */
 enum { CLOSE_S = 1 };
-_Static_assert(
-    HTTP_SHUTDOWN_PEERS_MS + STOP_TRANSFER_MS + STOP_DRAIN_MS + CLOSE_S * 1000 +
-            200 <=
-        3000,
-    "POST /shutdown must finish in 3 seconds: reduce HTTP_SHUTDOWN_PEERS_MS, "
-    "STOP_TRANSFER_MS, STOP_DRAIN_MS or CLOSE_S");
+_Static_assert(HTTP_SHUTDOWN_PEERS_MS + STOP_TRANSFER_MS + STOP_DRAIN_MS +
+                       CLOSE_S * 1000 + 200 <=
+                   3000,
+               "the shutdown timeouts add up to more than the 3 seconds "
+               "allowed for POST /shutdown: reduce HTTP_SHUTDOWN_PEERS_MS, "
+               "STOP_TRANSFER_MS, STOP_DRAIN_MS or CLOSE_S");
 
 static volatile sig_atomic_t exit_code = EXIT_SUCCESS;
 

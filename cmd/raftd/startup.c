@@ -169,7 +169,7 @@ static void log_ignored_flags(const struct raftd *raftd)
         log_event(LOG_INFO,
                   "the data directory already belongs to a cluster; the server "
                   "stays in that cluster, so --bootstrap is ignored. --join "
-                  "and --peers only help it find the other members");
+                  "and --peers only help the server find the other members");
     }
 }
 

@@ -201,8 +201,9 @@ void trace_step(struct raftd *raftd, const struct raft_input *in,
 void trace_flush(struct trace *t)
 {
     if (t->on && write_all(t) && t->written - t->image_bytes > MAX_PART_BYTES) {
-        give_up(t, "the trace file grew by more than its limit of 256 MiB. The "
-                   "next file can start only at a snapshot, and the server has "
-                   "not completed one");
+        give_up(
+            t,
+            "the trace file grew by more than its limit of 256 MiB before the "
+            "server completed a snapshot, which would have started a new file");
     }
 }

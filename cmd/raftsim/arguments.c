@@ -70,10 +70,11 @@ static void fill_specs(struct option_spec specs[SPEC_COUNT],
         {.name = "format",
          .argument = "FORMAT",
          .group = "Scenarios",
-         .help = "Select the output format. Only the text format accepts "
-                 "several files. The default is text, except that a single "
-                 "FILE on a terminal opens the terminal UI. For long "
-                 "scenarios, json-delta is much smaller than json.",
+         .help =
+             "Select the output format. Only the text format accepts several "
+             "files. Without this option, a single FILE on a terminal opens "
+             "the terminal UI. Otherwise, the default is text. For long "
+             "scenarios, json-delta is much smaller than json.",
          .type = OPTION_ENUM,
          .destination = &arguments->format,
          .choices = formats,

@@ -297,10 +297,10 @@ static void check_reads(struct plugin_state *plugin_state, size_t copy_index,
         }
         end_read_only_call(plugin_state, user_state, check_unchanged);
         if (memcmp(answers[0], answers[1], REPLICA_ANSWER_BYTES) != 0) {
-            checker_fail(
-                plugin_state->checker, "state changed outside apply()",
-                "two identical calls of read() gave different results. Check "
-                "that read() neither changes the state nor uses a clock");
+            checker_fail(plugin_state->checker, "state changed outside apply()",
+                         "two identical calls of your read() callback gave "
+                         "different results. Check that read() neither changes "
+                         "the state nor uses a clock");
         }
         compare_output(
             plugin_state, copy_index, index, OUTPUT_READ,
@@ -315,11 +315,11 @@ static void check_reads(struct plugin_state *plugin_state, size_t copy_index,
 
         end_read_only_call(plugin_state, user_state, check_unchanged);
         if (wrong != NULL && copy_index == COPY_READ) {
-            checker_fail(
-                plugin_state->checker, output.text,
-                "your invariant check, wrong(), failed after entry %llu. No "
-                "snapshot was involved, so look for the bug in apply()",
-                (ull)index);
+            checker_fail(plugin_state->checker, output.text,
+                         "your wrong() callback reported an invalid state "
+                         "after entry %llu. No snapshot was involved, so look "
+                         "for the bug in apply()",
+                         (ull)index);
         }
         compare_output(plugin_state, copy_index, index, OUTPUT_WRONG, output);
     }
@@ -563,7 +563,7 @@ static void on_crashed(struct cluster *cluster)
         snprintf(property, sizeof(property), "a crash in %s",
                  cluster->plugin_state->running_callback);
         checker_fail(cluster->checker, property,
-                     "debug it by replaying the failing scenario.%s",
+                     "replay the failing scenario to debug the crash.%s",
                      current_trial->machine->save == NULL
                          ? " If your state has pointers, snapshots need your "
                            "own save() and load() callbacks."

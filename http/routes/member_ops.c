@@ -234,10 +234,9 @@ int membership_remove(struct http_request *request, const char *name)
         /* The leadership check timed out, so the removal was never submitted.
          * Tell the client that nothing was done. */
         result.outcome = REQUEST_BUSY;
-        (void)snprintf(
-            result.reason, sizeof(result.reason),
-            "no answer in time: the leadership check before removing a member "
-            "timed out, so nothing was done; try again");
+        (void)snprintf(result.reason, sizeof(result.reason),
+                       "no answer in time: the server could not confirm who is "
+                       "leader, so nothing was done; try again");
     }
     if (result.outcome == REQUEST_DONE) {
         const enum member_lookup found =

@@ -347,8 +347,8 @@ static void handle_reply(struct server *server, raft_server_id from,
     } else if (outcome == REQUEST_BUSY && index == INDEX_DISK_FULL) {
         struct request_result *result = results_add_admin(
             server, release_slot(server, f), outcome,
-            "too few servers have free disk space, so nothing was done; the "
-            "leader's log messages say which disks are full");
+            "too few servers have free disk space, so nothing was done for "
+            "your request; the leader's warnings say which disks are full");
 
         result->is_disk_full = true;
     } else {

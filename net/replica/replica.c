@@ -415,8 +415,8 @@ void replica_status(struct replica *r, struct replica_status *status)
 void replica_get_cluster(struct replica *r, struct replica_cluster *cluster)
 {
     _Static_assert((int)REPLICA_MAX_MEMBERS >= (int)RAFT_MAX_SLOTS,
-                   "struct replica_cluster cannot hold the largest Raft "
-                   "configuration: raise REPLICA_MAX_MEMBERS");
+                   "REPLICA_MAX_MEMBERS must be at least RAFT_MAX_SLOTS, so "
+                   "that struct replica_cluster can list every member");
 
     (void)pthread_mutex_lock(&r->lock);
     *cluster = (struct replica_cluster){.term = r->raft.current_term,

@@ -29,16 +29,16 @@ static const struct server_advice library_advice = {
     .to_bootstrap = "set .servers",
     .to_join =
         "add this server by calling replica_add() on a member of the cluster",
-    .to_add = "To add this server to the existing cluster, have a member call "
-              "replica_add()",
+    .to_add = "To add this server to the existing cluster, call replica_add() "
+              "on one of its members",
     .corrupt = "the data directory is corrupt or was written by a different "
                "build of this program",
-    .to_recover =
-        "if another build wrote this data, run that build. Otherwise, if a "
-        "majority of the servers work, restart this server with an empty "
-        "directory. Then have a working server add it with replica_add()",
+    .to_recover = "if another build of this program wrote the data, run that "
+                  "build. Otherwise, if a majority of the servers are healthy, "
+                  "restart this server with an empty directory. Then add it by "
+                  "calling replica_add() on a healthy server",
     .if_majority_lost = "; if a majority of the servers lost their data, call "
-                        "replica_force_new_cluster() on one that did not",
+                        "replica_force_new_cluster() on a server with data",
     .too_few_threads =
         "cannot start enough threads: raise the system's limit on threads"};
 
@@ -185,8 +185,8 @@ static const char *check_required(const struct replica_settings *from)
                  "neither"
            : m->save == NULL && (m->clear != NULL || m->hold != NULL)
                ? "a state machine with a clear() or hold() callback must also "
-                 "have save() and load(): those callbacks imply pointers in "
-                 "the state, which a snapshot cannot copy"
+                 "have save() and load(): its state is assumed to contain "
+                 "pointers, so a snapshot cannot simply copy the bytes"
            : (from->http == NULL) != (from->http_address == NULL)
                ? "set both http and http_address, or neither"
            : strlen(from->directory) >= MAX_DIRECTORY_BYTES

@@ -99,9 +99,10 @@ static void warn_of_torn_tail(const struct storage_torn_tail *torn)
             "discarded an incomplete or corrupt record at the end of the "
             "write-ahead log: harmless if a crash interrupted the write, "
             "but if the disk corrupted it, an acknowledged write may be lost");
-        log_text(&line, "next",
-                 "check the disk for errors. If it has any, read back the most "
-                 "recent writes to confirm that none was lost");
+        log_text(
+            &line, "next",
+            "check the disk for errors. If it has any, use a client to check "
+            "that the cluster still has the most recently acknowledged writes");
         log_text(&line, "file", torn->file);
         log_u64(&line, "offset", torn->offset);
         log_u64(&line, "bytes", torn->byte_count);

@@ -38,7 +38,8 @@ int storage_join_cluster(struct storage *s, uint64_t cluster_id,
      * s->disk, which is not thread-safe. */
     if (s->writer_runs) {
         return fail_io(error, &s->disk, "identity",
-                       "cannot join a cluster while the log writer is running",
+                       "cannot join a cluster after the thread that writes the "
+                       "log has started",
                        EBUSY);
     }
     if (storage_check(s, error) != 0) {
@@ -290,7 +291,7 @@ int storage_new_cluster_ready(struct storage *s, struct storage_error *error)
         return fail_io(
             error, &s->disk, "identity",
             "storage_new_cluster_ready() was called before the new cluster was "
-            "written: first call storage_force_new_cluster(), load the log, "
+            "on disk: first call storage_force_new_cluster(), load the log, "
             "and wait for pending disk writes",
             EINVAL);
     }

@@ -228,8 +228,8 @@ static int check_rewritten(const struct snapshot_file_writer *w,
     return fail_corrupt(
         error, &w->disk, w->file.name, 0,
         "cannot repair the corrupt snapshot: a copy rebuilt from the state "
-        "machine has a different checksum. To replace the file, write any key "
-        "to advance the log index, and then take a snapshot");
+        "machine does not match the original's checksum. To replace the file, "
+        "write any key to advance the log index, and then take a snapshot");
 }
 
 /* Gives the snapshot file its final name, and deletes older snapshots.

@@ -154,8 +154,8 @@ static const char *record_problem(const struct loaded_wal *loaded,
     const raft_index next = next_of(loaded);
 
     if (record->durable < BLOCK_BYTES || record->durable > at) {
-        return "corrupt log record: the last-fsync offset in its header is out "
-               "of range";
+        return "corrupt log record: its header gives an impossible offset for "
+               "the last fsync";
     }
     switch (record->type) {
     case RECORD_ENTRY:

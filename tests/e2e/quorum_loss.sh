@@ -69,7 +69,7 @@ would be this server, at
 What may be lost:
 - Every write that the old cluster committed but this server did not receive.
   This server cannot tell how many there are.
-Writes that clients saw fail may still take effect:
+In the new cluster, writes that seemed to fail may still take effect:
 - Uncommitted entries in this server's log become committed.
   Their clients received an error (HTTP status 503 or 504).
 Forcing a new cluster cannot be undone:

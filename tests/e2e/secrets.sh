@@ -29,7 +29,7 @@ next=\"fix the file, or generate a new one with raftd --new-secrets\"*"
 }
 refuses ", line 2: a key must have 32*" <<<$'# ours\nread a short'
 refuses " has client access tokens but no TLS key, so anyone could pose as a server at \
-the Raft address 192.0.2.1:1 and steal the tokens. Add the TLS key line (?\"link KEY?\") that raftd --new-secrets prints" \
+the Raft address 192.0.2.1:1 and steal the tokens. Run raftd --new-secrets, and add its line that starts with ?\"link?\" to the file" \
     <<<"admin ops 0123456789abcdef"
 
 # ---- Three with it -----------------------------------------------------------------

@@ -55,14 +55,14 @@ crash          1  a crash in apply():
 read-changes   1  state changed outside apply(): read() modified
 wrong-changes  1  state changed outside apply(): wrong() modified
 save-changes   3  state changed outside apply(): save() modified
-read-counts    1  state changed outside apply(): two identical calls of read()
+read-counts    1  state changed outside apply(): two identical calls of your read()
 read-clears    1  nondeterministic result: *Does read()
 forgets-read   6  incomplete snapshot: *your read() returned
 forgets-answer 6  incomplete snapshot: *your apply() returned
 hold-shares    18 incomplete snapshot: *hold()
 short          6  snapshot loading failed:
 save-fails     3  snapshot failed: save() returned false
-wrong          1  three items: your invariant check, wrong(), failed after entry
+wrong          1  three items: your wrong() callback reported an invalid state after entry
 END
 like "a scenario shows the generated writes" "$output" '*is your write "push ?x23*'
 

@@ -248,7 +248,7 @@ static bool execute(sqlite3 *connection, const char *sql, int max_bytes,
     require(status != SQLITE_NOMEM && status != SQLITE_IOERR &&
             sqlite3_str_errcode(output) != SQLITE_NOMEM);
     if (status == SQLITE_INTERRUPT) {
-        error = "the statement does too much work; split it up";
+        error = "the SQL statement takes too many steps; split it up";
     } else if (status != SQLITE_OK) {
         error = sqlite3_errmsg(connection);
     } else if (sqlite3_str_errcode(output) == SQLITE_TOOBIG ||

@@ -22,10 +22,10 @@ static const char who[] = "Name, addresses and data directory";
 static const char auth[] = "Authentication";
 static const char first_cluster[] = "Creating or joining a cluster";
 static const char majority_lost[] = "Recovering from quorum loss";
-static const char raft_example[] =
-    "Variables for compatibility with raft-example, another key-value server";
+static const char raft_example[] = "Environment variables compatible with "
+                                   "raft-example, another key-value server";
 static const char raft_kv[] =
-    "Variables for compatibility with raft-kv, another key-value server";
+    "Environment variables compatible with raft-kv, another key-value server";
 
 static const struct option_choice level_choices[] = {
     {"stale", READ_LEVEL_STALE},
@@ -77,8 +77,9 @@ static const struct option_spec specs[] = {
     {.name = "datadir",
      .argument = "DIRECTORY",
      .group = who,
-     .help = "Use this data directory. This option does not create a cluster, "
-             "whereas the DIRECTORY argument can (see \"First start\" below).",
+     .help = "Use this data directory. Unlike a directory given as a "
+             "positional argument, this option does not create a cluster (see "
+             "\"First start\" below).",
      .type = OPTION_STRING,
      .destination = &given.raw_flags.datadir},
     {.name = "http-advertise",
@@ -180,8 +181,8 @@ static const struct option_spec specs[] = {
      .argument = "LEVEL",
      .group = "Clients",
      .help = "Use this consistency level for reads without a level= parameter. "
-             "The Consul API (/v1) follows this option too, but uses "
-             "`consistent` in place of `stale`.",
+             "The Consul API (/v1) follows this option too, except that it "
+             "upgrades `stale` to `consistent`.",
      .type = OPTION_ENUM,
      .environment = "RAFTD_DEFAULT_LEVEL",
      .destination = &given.options.default_level,
@@ -307,8 +308,8 @@ static const struct option_spec variables[] = {
          "Listen for Raft traffic on this host [default:\t127.0.0.1]."),
     TEXT(RAFT_NODE_ID, "NAME", raft_example, "Same as --id."),
     TEXT(RAFT_VOL_DIR, "DIRECTORY", raft_example,
-         "Use this data directory. To behave like raft-example, raftd defaults "
-         "to --bootstrap if any RAFT_ variable in this group is set."),
+         "Use this data directory. Setting any RAFT_ variable under this "
+         "heading also makes --bootstrap the default."),
     TEXT(BIND, "HOST:PORT", raft_kv,
          "Same as --bind [default:\t127.0.0.1:3000]."),
     TEXT(PORT, "NUMBER", raft_kv,
@@ -343,7 +344,7 @@ static const struct option_program raftd = {
         "  With a DIRECTORY argument, the server also creates a single-server "
         "cluster.\n"
         "  Otherwise, the server waits for a cluster to add it.\n"
-        "  A server that is asking or waiting joins whichever cluster adds it "
+        "  A server that has no cluster yet joins whichever cluster adds it "
         "first.\n\n"
         "Later starts:\n"
         "  The server stays in its cluster, whatever the options say.\n"
@@ -411,12 +412,13 @@ static void warn_of_quotes(void)
             continue;
         }
         if (value == given.raw_flags.id.value) {
-            flags_fail(0,
-                       "warning: environment variable %s=%s: the quotes in "
-                       "this value are part of this server's name. Removing "
-                       "them changes the default data directory, so if you do, "
-                       "pass %s as the DIRECTORY argument",
-                       *name, value, given.options.server.directory);
+            flags_fail(
+                0,
+                "warning: environment variable %s=%s: the quotes in this value "
+                "are part of this server's name. The default data directory "
+                "depends on the name. If you remove the quotes, pass %s as the "
+                "DIRECTORY argument to keep your data",
+                *name, value, given.options.server.directory);
         } else if (value == given.options.trace) {
             flags_fail(0,
                        "warning: environment variable %s=%s: the quotes are "

@@ -62,8 +62,8 @@ static void report_damage(const struct recovered_state *recovered_state,
                 "\nCORRUPT DATA: the new cluster will not include the corrupt "
                 "data listed below.\n"
                 "Log entries before the corruption are kept.\n"
-                "Entries after it are lost, unless a snapshot replaces every "
-                "corrupt entry.\n"
+                "Later entries are lost, unless this server's snapshot covers "
+                "every corrupt entry.\n"
                 "%s",
                 recovered_state->left_out);
     }

@@ -118,7 +118,8 @@ void recovery_report_losses(const struct recovered_state *recovered_state,
                  "  This server cannot tell how many there are.\n");
     report_role(recovered_state, out);
     fprintf(out,
-            "Writes that clients saw fail may still take effect:\n"
+            "In the new cluster, writes that seemed to fail may still take "
+            "effect:\n"
             "- Uncommitted entries in this server's log become committed.\n"
             "  Their clients received an error (HTTP status 503 or 504).\n"
             "Forcing a new cluster cannot be undone:\n"

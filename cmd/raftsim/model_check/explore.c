@@ -104,8 +104,8 @@ int explore_run(const char *name, const char *directory, FILE *out, FILE *err)
 
         if (model == NULL) {
             fprintf(err,
-                    "raftsim: there is no model named '%s': a model is also "
-                    "called a world, and --worlds lists them\n",
+                    "raftsim: the model checker has no world named '%s'; "
+                    "--worlds lists the valid names\n",
                     name);
             return RAFTSIM_USAGE;
         }

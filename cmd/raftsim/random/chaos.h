@@ -69,13 +69,13 @@
     X(MAJORITIES, \
       "runs that kept working with a minority down or isolated") \
     X(OUTSIDERS_DOWN, \
-      "servers that were kept down to test recovery by the majority") \
+      "servers kept down to test that the others recover without them") \
     X(OUTSIDERS_CUT, \
-      "servers that were kept isolated to test recovery by the majority") \
+      "servers kept isolated to test that the others recover without them") \
     X(PARTIAL_PARTITIONS, \
-      "leaders that kept leading while some network links were cut") \
+      "partial network partitions that the leader survived") \
     X(SLOW_ELECTIONS, \
-      "elections won although disk writes outlasted the election timeout")
+      "successful elections with disks slower than the election timeout")
 /* clang-format on */
 
 #define CHAOS_NAME(name, says) CHAOS_##name,

@@ -443,8 +443,8 @@ static void check_results(struct chaos *chaos)
     }
     if (!cluster_logs_match_disks(chaos->driver.cluster)) {
         chaos_fail(chaos, CHAOS_WRONG_RESULT,
-                   "Durable: the durability check failed: a server's log in "
-                   "memory differs from the log on its disk");
+                   "Durable: at the end of the run, a server's log in memory "
+                   "differs from the log on its disk");
     }
     chaos->totals.counts[CHAOS_OPERATIONS_CHECKED] +=
         history_completed_count(chaos->history);

@@ -110,8 +110,8 @@ static void write_whole(FILE *out, const struct chaos_verdict *verdict,
               : "# This run failed a check that only raftsim --random makes, "
                 "at the end of a run.\n"
                 "# Replaying this file therefore reports no failure.\n"
-                "# The scenario was not shortened, because that needs a replay "
-                "that fails.\n",
+                "# Without a failing replay, raftsim could not minimize the "
+                "scenario.\n",
           out);
     fputs(scenario_out, out);
 }

@@ -28,7 +28,7 @@ static const struct {
     {"applied", "Which will be the last entry that @ has applied?",
      "@ has applied its log up to entry *."},
     {"durable", "Which will be the last entry on @'s disk?",
-     "@ has its log on disk up to entry *."},
+     "The last entry on @'s disk is entry *."},
     {"snapshot", "Which will be the last entry that @'s snapshot covers?",
      "@'s snapshot covers the log up to entry *."},
     {"first", "Which will be the first entry in @'s log?",

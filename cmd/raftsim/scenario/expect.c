@@ -108,7 +108,7 @@ static const char *check_field(const struct expect_condition *condition,
     }
     if (takes_server &&
         !word_to_server(condition->argument, server_count, &server_index)) {
-        return "the field's argument must name an existing server, as in "
+        return "the name in brackets must be an existing server, as in "
                "match[S2]";
     }
     if (is_number && !word_to_number(condition->value, &number)) {

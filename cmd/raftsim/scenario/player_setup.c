@@ -181,7 +181,7 @@ static enum player_result check_given(struct player *player,
             player, "log",
             "the option config=log reserves the first entry for the initial "
             "configuration, so that entry must have term 1 and no command. "
-            "Begin the list of entry terms with 1, as in log=1,2");
+            "Give the first entry term 1, as in log=1,2");
     }
     if (given->term == 0) {
         given->term = last;

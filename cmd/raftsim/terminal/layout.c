@@ -266,7 +266,7 @@ static const struct help_line lines[] = {
      "leader, candidate, follower, in a PreVote round, crashed"},
     {"el 12, hb 3",
      "ticks until the election timeout (el) or next heartbeat (hb)"},
-    {"*", "the current event changed this server or sent this message"},
+    {"*", "marks a server changed, or a message sent, in this event"},
     {"[4]  (4)",
      "an entry from term 4: [4] is on disk, (4) is not on disk yet"},
     {"x=4  n  c",

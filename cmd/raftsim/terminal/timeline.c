@@ -167,8 +167,8 @@ static bool parse_conditions(const struct timeline *timeline, const char *text,
             return false;
         }
         if (strcmp(conditions[*count].field, "read") == 0) {
-            *problem = "this prompt tests only server state; test a read with "
-                       "`expect`";
+            *problem =
+                "`read` is not allowed here; use it in an `expect` command";
             return false;
         }
         (*count)++;

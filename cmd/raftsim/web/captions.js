@@ -63,7 +63,7 @@ function diskCaption([set, mode = '']) {
   const captions = {
     'at-once': `Disk writes on ${servers} now complete immediately.`,
     'by-hand': `From now on, a disk write on ${servers} does not finish until a “persist” command allows it.`,
-    'snapshots-by-hand': `From now on, a snapshot on ${servers} does not reach the disk until a “publish” command allows it.`,
+    'snapshots-by-hand': `From now on, a snapshot on ${servers} does not reach the disk until the scenario’s “publish” command finishes the write.`,
     slow: `Each disk write on ${servers} now takes ${countText(ticks, 'tick')}.`,
     fails: `The next disk write on ${servers} will fail.`,
   };

@@ -40,11 +40,11 @@ static int read_parameter(struct http_request *request, const char *name,
                (url_decode(value, bytes, true, to, PARAMETER_BYTES - 1,
                            &length) != URL_OK ||
                 !json_is_valid_utf8(to, length))) {
-        (void)snprintf(reason, sizeof(reason),
-                       "%s must be UTF-8 text of at most 255 bytes, with %%XX "
-                       "for what a URL cannot hold: this query parameter is "
-                       "invalid; check its length and percent-encoding",
-                       name);
+        (void)snprintf(
+            reason, sizeof(reason),
+            "%s must be UTF-8 text of at most 255 bytes, with %%XX for what a "
+            "URL cannot hold: shorten or percent-encode this query parameter",
+            name);
     }
     text[length] = 0;
     return reason[0] == 0 ? 0 : respond_error(request, 400, reason);
@@ -97,10 +97,10 @@ static int join_leader(struct http_request *request, const cJSON *json)
                    leader != NULL && leader[0] == ':' ? "127.0.0.1" : "",
                    leader == NULL ? "" : leader);
     if (!http_is_own_address(request, address)) {
-        return respond_error(request, 400,
-                             "leaderAddr is not the address of this node: the "
-                             "request went to the wrong server; send it to the "
-                             "HTTP address in its leaderAddr field");
+        return respond_error(
+            request, 400,
+            "leaderAddr is not the address of this node: send the request to "
+            "the HTTP address that you gave as leaderAddr");
     }
     return respond_empty(request, 200);
 }

@@ -241,8 +241,8 @@ int raft_example_store_post(struct http_request *request)
         cJSON_GetObjectItemCaseSensitive(request->json, "value") == NULL) {
         http_warn_rate_limited(
             request->http, &request->http->warned_ns,
-            "a POST /store request had no \"value\" field. The server accepted "
-            "it and stored null under the request's key; check the client");
+            "a POST /store request had no \"value\" field. The server stored "
+            "null as the value; check whether the client meant that");
     }
     return status;
 }

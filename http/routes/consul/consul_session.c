@@ -217,11 +217,10 @@ static int create(struct http_request *request, const uint8_t *value,
             return status;
         }
         if (outcome.result != KV_DONE && request->idempotency_key != NULL) {
-            return respond_error(
-                request, 409,
-                "the number of Idempotency-Key was used for another write: the "
-                "sequence number in that header is already used, so nothing "
-                "was done. Give each write a new number");
+            return respond_error(request, 409,
+                                 "the number of Idempotency-Key was used for "
+                                 "another write: nothing was done. Give each "
+                                 "write a new sequence number in that header");
         }
     }
     session_id_format(operation.session, id);

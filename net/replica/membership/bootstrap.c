@@ -171,13 +171,13 @@ void bootstrap_wait_reason(const struct server *server, char *reason,
     } else if (older != NULL) {
         snprintf(reason, bytes,
                  "%s runs an older version and has not created the cluster. "
-                 "Upgrade that server, or list it first in its own peer list "
-                 "so that it creates the cluster",
+                 "Upgrade that server, or make it create the cluster by "
+                 "listing its address first in its peer list",
                  older);
     } else if (bootstrapper != NULL) {
         snprintf(reason, bytes,
-                 "%s has not bootstrapped the cluster yet; this server waits "
-                 "for it, because its address sorts first",
+                 "%s has not bootstrapped the cluster yet; the peer whose "
+                 "address sorts first must do that",
                  bootstrapper);
     }
 }

@@ -71,8 +71,8 @@ void changes_on_finished(void *self, uint64_t change_id,
              outcome == RAFT_CHANGE_DONE ? "done"
              : outcome == RAFT_CHANGE_FAILED
                  ? "failed: a new server is too far behind"
-                 : "unknown: this server lost leadership during the membership "
-                   "change. The next leader may still complete it");
+                 : "unknown: the membership change may still complete under "
+                   "the next leader, because this server lost leadership");
     log_end(&line);
     if (c->request == NULL || !c->submitted ||
         change_id != c->wanted.change_id) {

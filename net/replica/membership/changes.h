@@ -145,7 +145,7 @@ enum new_members_state {
 bool new_members_is_listed(const struct raft_change *change, raft_server_id id,
                            size_t except);
 #define LISTED_TWICE \
-    "%s is a server that the list names already: your request lists it twice"
+    "%s is a server that the list names already: remove the duplicate entry"
 
 /* Starts connecting to the servers that a membership change adds, in order to
  * learn their ids. `since_ns` is the time at which the client's request

@@ -192,9 +192,9 @@ bool clones_must_yield(const struct server *server, char *reason, size_t bytes)
                  clones->first.http);
     } else if (clones->must_yield) {
         snprintf(reason, bytes,
-                 "it joins the cluster of %.90s, made of the same data: both "
-                 "servers restored the same data, so this server is waiting to "
-                 "be added there%s%s. If that cluster is permanently gone, "
+                 "it joins the cluster of %.90s, made of the same data: only "
+                 "one restored cluster may remain, so this server is waiting "
+                 "to be added there%s%s. If that cluster is permanently gone, "
                  "restart this server to stop waiting",
                  clones->first.http, *rejection == '\0' ? "" : ": ", rejection);
     }

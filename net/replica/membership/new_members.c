@@ -269,11 +269,11 @@ static enum new_members_state identify(struct server *server, size_t i,
         return NEW_MEMBERS_WAITING;
     }
     if (expected_id != 0 && expected_id != peer.responder_id) {
-        return fail(reason, bytes,
-                    "another server than the one asked for answers at %s: the "
-                    "server at that address does not have the id that your "
-                    "request gives; check the address and the id",
-                    member->address);
+        return fail(
+            reason, bytes,
+            "another server than the one asked for answers at %s: its id "
+            "differs from the id in your request; check the address and the id",
+            member->address);
     }
     if (new_members_is_listed(&c->wanted, peer.responder_id, i)) {
         if (request_params_of(c->request)->change != REQUEST_MEMBERS_ADD) {
@@ -443,8 +443,8 @@ bool new_members_declined(const struct server *server, char *reason,
 
     snprintf(reason, bytes,
              "a new server does not catch up with the log; the members are as "
-             "they were: the server was too slow, so it was not added. Check "
-             "its disk and network, then add it again");
+             "they were: it was not added. Check its disk and network, then "
+             "add it again");
     for (size_t i = 0; i < wanted->member_count; i++) {
         const struct raft_member *member = &wanted->members[i];
         struct net_peer_stats peer;
@@ -465,8 +465,8 @@ bool new_members_declined(const struct server *server, char *reason,
         if (!peer.open) {
             snprintf(reason, bytes,
                      "%s does not answer any more; the members are as they "
-                     "were: that server stopped responding, so it was not "
-                     "added. Check that it is running, then add it again",
+                     "were: that server was not added. Check that it is "
+                     "running, then add it again",
                      member->address);
         }
     }

@@ -171,11 +171,11 @@ void not_ready_leaderless_reason(const struct server *server, char *reason,
          * its vote. So an election is in progress. */
         write_slow_vote_reason(&voters, status.writes_vote, reason, bytes);
     } else if (voters.yes >= voters.majority) {
-        snprintf(prefix, sizeof prefix,
-                 "no leader is known yet: %zu of %zu members up. If this "
-                 "persists, this server "
-                 "may have been removed from the cluster:",
-                 voters.yes, voters.voters);
+        snprintf(
+            prefix, sizeof prefix,
+            "no leader is known yet: %zu of %zu members up. If this persists, "
+            "this server may have been removed from the cluster:",
+            voters.yes, voters.voters);
         write_join_advice(server, prefix, reason, bytes);
     } else {
         snprintf(reason, bytes,

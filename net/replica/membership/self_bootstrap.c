@@ -69,7 +69,7 @@ bool self_bootstrap_must_yield(const struct server *server, char *reason,
         snprintf(reason, bytes,
                  "a member of another cluster, at %s, looks for the server "
                  "that was here: that cluster lists this server's address as a "
-                 "member. %s. If that cluster is obsolete, stop it",
+                 "member. %s. If that cluster is obsolete, stop its servers",
                  self_bootstrap->expected_by.raft_address,
                  server->options->advice->to_add);
         return true;

@@ -40,9 +40,9 @@ static void decline(struct server *server, const struct net_hello *by)
         return;
     }
     log_begin(&line, LOG_INFO,
-              "declined to join another cluster: its leader tried to add this "
-              "server, but this server's own cluster is in use (it holds data "
-              "or is adding members)");
+              "declined to join another cluster: that cluster's leader tried "
+              "to add this server, but this server's own cluster is in use (it "
+              "holds data or is adding members)");
     log_text(&line, "by", by->raft_address);
     log_id(&line, "into", by->cluster_id);
     log_end(&line);
@@ -116,7 +116,7 @@ static int switch_to(struct server *server, const struct net_hello *by)
 
     log_begin(&line, LOG_INFO,
               "this server is joining another cluster, whose leader is adding "
-              "it as a member. No data is lost, because this server has "
+              "it as a member. This server abandons its own cluster, which has "
               "accepted no writes");
     log_id(&line, "cluster", by->cluster_id);
     log_text(&line, "asked_by", by->raft_address);

@@ -26,13 +26,12 @@ int seed_snapshot_choose_index(raft_index last, raft_index *index,
         return 0;
     }
     *error = (struct storage_error){.problem = STORAGE_EIO};
-    (void)snprintf(
-        error->text, sizeof(error->text),
-        "this machine's clock seems to be behind: a recovered cluster numbers "
-        "its log entries from the time in microseconds, so that no index is "
-        "reused. That time must be above the old log's last index, %llu. "
-        "Correct the clock, then try again",
-        (unsigned long long)last);
+    (void)snprintf(error->text, sizeof(error->text),
+                   "this machine's clock seems to be behind: recovery uses the "
+                   "current time in microseconds as the new log's starting "
+                   "index, which must be above the old log's last index, %llu. "
+                   "Correct the clock, then try again",
+                   (unsigned long long)last);
     return -1;
 }
 

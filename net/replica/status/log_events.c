@@ -71,7 +71,7 @@ static const char *reason_of(const struct raft_rule_event *event)
 {
     static const char *const reasons[RAFT_RULE_COUNT] = {
         [ALL_2] = "a higher term",
-        [CND_3] = "another server leads this term",
+        [CND_3] = "another server won this term's election",
         [MB_7] = "a committed membership change has removed this server",
         [CQ_1] = "no response from a majority within an election timeout",
         [PV_1] = "the election timed out; running PreVote before the next one",

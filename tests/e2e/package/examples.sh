@@ -206,7 +206,7 @@ sql 3 "SELECT strftime('%s', added) - $started BETWEEN -60 AND 3600 FROM t" $'1\
 sql 1 "DELETE FROM t; INSERT INTO missing VALUES (1)" 'error: no such table: missing'
 sql 1 "DELETE FROM t RETURNING hex(zeroblob(600))" 'error: the result is too long*'
 sql 1 "WITH RECURSIVE n(i) AS (VALUES (1) UNION ALL SELECT i FROM n) \
-    UPDATE t SET value = (SELECT count(*) FROM n)" 'error: the statement does too much*'
+    UPDATE t SET value = (SELECT count(*) FROM n)" 'error: the SQL statement takes too many steps*'
 sql 1 "WITH RECURSIVE n(i) AS (VALUES (1) UNION ALL SELECT i FROM n LIMIT 70) \
     INSERT INTO t(value) SELECT zeroblob(1000000) FROM n" 'error: *full'
 sql 1 'UPDATE t SET value = total_changes()' 'error: changes() and total_changes() count per database connection*'

@@ -30,7 +30,7 @@ put() { # address, key
     curl -fsS -X PUT -d value "http://$1/v1/kv/$2" >/dev/null
 }
 
-warnings() { grep -c 'are being answered before their timeout' "${log[1]}" || true; }
+warnings() { grep -c 'are being cut short' "${log[1]}" || true; }
 
 # Two servers, so that each write needs the connections between them.
 use_nodes 2

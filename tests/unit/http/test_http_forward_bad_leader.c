@@ -154,10 +154,10 @@ PAIR_TEST(a_leader_without_v1_is_no_answer, pair)
         request_log, sizeof(request_log));
 
     assert_int_equal(reply.status, 500);
-    assert_non_null(strstr(
-        (char *)reply.body,
-        "the leader is of an older version, without /v1: the leader does not "
-        "support the Consul API, so nothing was done; upgrade the leader"));
+    assert_non_null(
+        strstr((char *)reply.body,
+               "the leader is of an older version, without /v1: it lacks the "
+               "Consul API, so nothing was done; upgrade the leader"));
     http_client_response_free(&reply);
     (void)close(fd);
 }

@@ -230,8 +230,8 @@ HTTP_TEST_AS(a_refused_head_is_told_why, f, setup)
         {413, POST "Content-Length: 99999999\r\n\r\n",
          "the body is over 8 MiB long: split it into smaller requests"},
         {400, "GET /livez HTTP/1.1\r\nHost: localhost:$P\nA: b\r\n\r\n",
-         "each line of the head must end in CR LF: an HTTP header line ends in "
-         "LF alone"},
+         "each line of the head must end in CR LF: your request has a header "
+         "line that ends in LF alone"},
         {400, GET "A : b\r\n\r\n",
          "there must be no blank before the colon of a header: remove the "
          "space after the header name"},
@@ -244,9 +244,8 @@ HTTP_TEST_AS(a_refused_head_is_told_why, f, setup)
          "16 KiB"},
         {431, GET "A: \x01\r\n\r\n",
          "the request head does not end, within 16 KiB or in time, or holds "
-         "control characters (a tab is one): the HTTP headers were too long, "
-         "arrived too slowly, or contained a control character. Send at most "
-         "16 KiB of headers, without tabs"},
+         "control characters (a tab is one): send at most 16 KiB of HTTP "
+         "headers, promptly and without tabs or other control characters"},
         {501, "get /livez" LOCAL "\r\n",
          "unknown method: use GET, HEAD, POST, PUT or DELETE, in upper case"},
         {400, "GET /key/a b" LOCAL "\r\n",

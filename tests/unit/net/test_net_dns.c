@@ -210,7 +210,7 @@ NET_TEST(a_name_with_ipv6_alone_is_explained)
 
     test_peer_dial_address(a, 2, "six:1");
     UNTIL(strstr(a->all_logs, "peer unreachable") != NULL);
-    assert_non_null(strstr(a->all_logs, "but Raft uses IPv4\""));
+    assert_non_null(strstr(a->all_logs, "but this server uses IPv4\""));
 }
 
 /* Of two ways the first stays, or the second. */

@@ -30,7 +30,7 @@ TEST_AROUND(who_declines_is_not_asked_again, switch_fixture_setup,
         UNTIL(switch_fixture_peer().declined);
         assert_non_null(
             strstr(switch_fixture.server->log,
-                   "belongs to another cluster and declined to leave"));
+                   "belongs to another cluster and refused to join this one"));
         const size_t met = b->hello_count;
         UNTIL(b->hello_count >= met + 2); /* he is still dialled */
         assert_true(switch_fixture_peer().declined &&

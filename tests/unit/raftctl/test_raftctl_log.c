@@ -155,8 +155,8 @@ TEMP_DIR_TEST(long_indexes_keep_the_columns, temp_dir)
     char *text = show(temp_dir, "log-00000002", CTL_OK);
 
     assert_string_equal(strchr(text, '\n') + 1,
-                        "The log restarts here after a snapshot, so all "
-                        "lower-numbered segments are obsolete.\n"
+                        "A snapshot replaced the log before this segment, so "
+                        "earlier segments are obsolete.\n"
                         "           INDEX   TERM  ENTRY\n"
                         "1797832006535596      7  put "
                         "a\\x20\\x3d=\\x1b[2J\\x5c=\n"

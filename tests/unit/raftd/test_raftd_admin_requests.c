@@ -67,8 +67,8 @@ static const struct {
       .members = twice,
       .member_count = 2},
      REQUEST_CONFLICT,
-     "localhost:2 is a server that the list names already: your request lists "
-     "it twice"},
+     "localhost:2 is a server that the list names already: remove the "
+     "duplicate entry"},
 };
 
 SESSIONS_TEST(an_operator_is_told_why_not)

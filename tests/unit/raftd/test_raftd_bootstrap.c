@@ -102,10 +102,10 @@ NET_TEST(nobody_founds_beside_an_older_version)
     old.sequence = mock_peer_sequence(NET_BOOTSTRAP_VERSION - 1);
     mock_peer_send_hello(&old, OTHER, 0, SELF);
     UNTIL(test_peer_open_to(self, OTHER));
-    assert_non_null(strstr(waits_for(),
-                           " runs an older version and has not created the "
-                           "cluster. Upgrade that server, or list it first in "
-                           "its own peer list so that it creates the cluster"));
+    assert_non_null(strstr(
+        waits_for(), " runs an older version and has not created the cluster. "
+                     "Upgrade that server, or make it create the cluster by "
+                     "listing its address first in its peer list"));
     mock_peer_close(&old);
     close(listen_fd);
 }

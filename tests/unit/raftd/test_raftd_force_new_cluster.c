@@ -271,9 +271,9 @@ TEST(force_refuses_a_log_of_a_later_time)
     advertise_new(&fixture);
     recovery_assert_rejected(
         &fixture, EXIT_IO,
-        "this machine's clock seems to be behind: a recovered cluster numbers "
-        "its log entries from the time in microseconds, so that no index is "
-        "reused. That time must be above the old log's last index, "
+        "this machine's clock seems to be behind: recovery uses the current "
+        "time in microseconds as the new log's starting index, which must be "
+        "above the old log's last index, "
         "1152921504606846976. Correct the clock, then try again\n");
     recovery_destroy(&fixture);
 }

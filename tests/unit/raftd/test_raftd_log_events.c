@@ -206,7 +206,7 @@ TEST_AROUND(fig2_cnd3_who_leads_the_term_is_named, given_a_server, end_server)
     assert_int_equal(node_fixture_receive_append(&node_fixture, 1, 0, 0, 0),
                      RAFT_OK);
     says("became", "became follower\" last_index=0 commit=0 reason=\"another "
-                   "server leads this term\" from=0000000000000002\n");
+                   "server won this term's election\" from=0000000000000002\n");
 }
 
 /* A reason of a turn in which it followed all the time is none for the next. */

@@ -61,17 +61,17 @@ TEST(a_run_that_cannot_be_shrunk_is_written_whole)
     assert_int_equal(file.error, 0);
     assert_false(file.replays);
     t_u64_eq(file.line_count, file.original_line_count);
-    assert_begins(file.path,
-                  "# Liveness: without faults there is no leader\n"
-                  "# To repeat the original run: raftsim --random --seeds 4 "
-                  "--events 300\n"
-                  "# This run failed a check that only raftsim --random makes, "
-                  "at the end of a run.\n"
-                  "# Replaying this file therefore reports no failure.\n"
-                  "# The scenario was not shortened, because that needs a "
-                  "replay that fails.\n"
-                  "servers 5\n"
-                  "options paper ");
+    assert_begins(
+        file.path,
+        "# Liveness: without faults there is no leader\n"
+        "# To repeat the original run: raftsim --random --seeds 4 "
+        "--events 300\n"
+        "# This run failed a check that only raftsim --random makes, "
+        "at the end of a run.\n"
+        "# Replaying this file therefore reports no failure.\n"
+        "# Without a failing replay, raftsim could not minimize the scenario.\n"
+        "servers 5\n"
+        "options paper ");
 
     struct scenario *scenario = scenario_read(file.path, &error);
 

@@ -145,9 +145,9 @@ TEST(storage_impossible_durable_offsets_are_refused)
 {
     const struct record mark = {.type = RECORD_MARK};
 
-    refused(&mark, 0, "fsync offset in its header is out of range");
-    refused(&mark, FIRST_AT + 8, "fsync offset in its header is out of range");
-    refused(&mark, UINT32_MAX, "fsync offset in its header is out of range");
+    refused(&mark, 0, "an impossible offset for the last fsync");
+    refused(&mark, FIRST_AT + 8, "an impossible offset for the last fsync");
+    refused(&mark, UINT32_MAX, "an impossible offset for the last fsync");
 }
 
 static void header_refused(uint32_t number, raft_index first_index)
