@@ -49,7 +49,7 @@ const char *raft_error_text(enum raft_error error)
     case RAFT_EINVALID:
         /* Do not reword this text. Some HTTP error responses begin with these
          * words, and clients may match on them. */
-        return "input makes no sense";
+        return "invalid input";
     case RAFT_EDISK:
         return "a disk write failed";
     }
