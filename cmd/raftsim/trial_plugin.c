@@ -15,6 +15,7 @@
 #include "cmd/raftsim/cluster/sim_memory.h"
 #include "cmd/raftsim/cluster/sim_random.h"
 #include "cmd/raftsim/trial_guard.h"
+#include "cmd/raftsim/trial_output.h"
 #include "net/replica/machine_adapter.h"
 
 typedef unsigned long long ull;
@@ -41,14 +42,6 @@ enum {
  *   - wrong() describes a broken invariant, if there is one. */
 enum { OUTPUT_APPLY, OUTPUT_READ, OUTPUT_WRONG, OUTPUT_COUNT };
 
-struct output {
-    uint64_t hash;
-    /* The first few characters that the user's callback produced, for error
-     * messages. Unprintable characters are escaped. So are `#` and `;`, which
-     * are special in scenario files. */
-    char text[72];
-};
-
 struct bytes {
     uint8_t *at;
     size_t count;
@@ -62,7 +55,7 @@ struct step {
     /* After applying a write, each server also runs the user's query and
      * invariant check. These are the outputs that all servers must get from
      * those three calls at this log entry. */
-    struct output output[OUTPUT_COUNT];
+    struct trial_output output[OUTPUT_COUNT];
     struct bytes snapshot; /* the snapshot taken at this entry, if any */
 };
 
@@ -100,31 +93,6 @@ static const struct trial *current_trial;
  * apply(), and rand() after it. Any other number means that apply() called
  * rand() too. */
 static int first_rand;
-
-static uint64_t hash_of(uint64_t seed, const void *bytes, size_t count)
-{
-    for (size_t i = 0; i < count; i++) {
-        seed = (seed ^ ((const uint8_t *)bytes)[i]) * UINT64_C(0x100000001b3);
-    }
-    return sim_random(&(struct sim_random){seed});
-}
-
-static struct output output_of(const void *bytes, size_t count)
-{
-    const uint8_t *at = bytes;
-    struct output output = {.hash = hash_of(count, bytes, count)};
-    size_t used = 0;
-
-    for (; count > 0 && used + 8 < sizeof(output.text); at++, count--) {
-        if (*at >= ' ' && *at <= '~' && *at != '#' && *at != ';') {
-            output.text[used++] = (char)*at;
-        } else {
-            used += (size_t)snprintf(output.text + used, 5, "\\x%02x", *at);
-        }
-    }
-    memset(output.text + used, '.', count > 0 ? 3 : 0);
-    return output;
-}
 
 /* ---- Detecting buffer overflows ------------------------------------------ */
 
@@ -238,10 +206,12 @@ static void end_read_only_call(struct plugin_state *plugin_state,
  * `index`. Each callback has a reference copy, which always runs first and has
  * its output saved. The test fails if any other copy's output differs. */
 static void compare_output(struct plugin_state *plugin_state, size_t copy_index,
-                           raft_index index, int callback, struct output output)
+                           raft_index index, int callback,
+                           struct trial_output output)
 {
     static const char *const callbacks[] = {"apply()", "read()", "wrong()"};
-    struct output *expected = &plugin_state->steps[index - 1].output[callback];
+    struct trial_output *expected =
+        &plugin_state->steps[index - 1].output[callback];
     const raft_index loaded = plugin_state->copies[copy_index].loaded;
 
     if (copy_index == (callback == OUTPUT_APPLY ? COPY_FIRST : COPY_READ)) {
@@ -277,7 +247,7 @@ static void check_reads(struct plugin_state *plugin_state, size_t copy_index,
                         raft_index index)
 {
     const uint64_t random =
-        hash_of(plugin_state->steps[index - 1].random, NULL, 0);
+        trial_hash(plugin_state->steps[index - 1].random, NULL, 0);
     /* Reading must not modify the state, but checking that means copying the
      * whole state. To save time on a large state, check only a random sample of
      * the reads. */
@@ -304,14 +274,15 @@ static void check_reads(struct plugin_state *plugin_state, size_t copy_index,
         }
         compare_output(
             plugin_state, copy_index, index, OUTPUT_READ,
-            output_of(answers[0], strnlen(answers[0], REPLICA_ANSWER_BYTES)));
+            trial_output_of(answers[0],
+                            strnlen(answers[0], REPLICA_ANSWER_BYTES)));
     }
     if (current_trial->wrong != NULL) {
         const void *user_state = begin_read_only_call(
             plugin_state, copy_index, "wrong()", check_unchanged);
         const char *wrong = current_trial->wrong(user_state);
-        const struct output output =
-            output_of(wrong, wrong ? strlen(wrong) : 0);
+        const struct trial_output output =
+            trial_output_of(wrong, wrong ? strlen(wrong) : 0);
 
         end_read_only_call(plugin_state, user_state, check_unchanged);
         if (wrong != NULL && copy_index == COPY_READ) {
@@ -363,7 +334,7 @@ static void apply(struct plugin_state *plugin_state, size_t copy_index,
                      (ull)index);
     }
     compare_output(plugin_state, copy_index, index, OUTPUT_APPLY,
-                   output_of(reply.bytes, reply.byte_count));
+                   trial_output_of(reply.bytes, reply.byte_count));
 }
 
 /* Appends a `struct step`, which describes the next log entry, to
@@ -404,7 +375,7 @@ static void add_step_at(struct plugin_state *plugin_state, uint64_t random,
     if (cluster_plugin->scenario_out != NULL) {
         fprintf(cluster_plugin->scenario_out,
                 "say Entry %zu is your write \"%s\".\n",
-                plugin_state->step_count, output_of(bytes, count).text);
+                plugin_state->step_count, trial_output_of(bytes, count).text);
     }
 }
 
@@ -415,7 +386,7 @@ static void add_step(struct plugin_state *plugin_state, uint64_t random)
 {
     if (random != 0) {
         plugin_state->time_us +=
-            hash_of(~random, NULL, 0) >> 36 >> (random >> 59);
+            trial_hash(~random, NULL, 0) >> 36 >> (random >> 59);
     }
     add_step_at(plugin_state, random, plugin_state->time_us);
 }
@@ -432,8 +403,8 @@ static void on_applied(struct cluster_server *server, raft_index index,
      * which the user's code generates a write of its own. */
     while (index > plugin_state->step_count) {
         add_step(plugin_state,
-                 is_write ? hash_of(server->cluster->settings.seed << 20,
-                                    entry->bytes, entry->byte_count)
+                 is_write ? trial_hash(server->cluster->settings.seed << 20,
+                                       entry->bytes, entry->byte_count)
                           : 0);
     }
     for (size_t copy_index = COPY_FIRST;
@@ -644,8 +615,8 @@ static uint64_t hash_reads(struct plugin_state *plugin_state, uint64_t hash)
     tzset();
     for (uint64_t i = 0; i < 100 && current_trial->read != NULL; i++) {
         guard_prepare(answer, REPLICA_ANSWER_BYTES);
-        current_trial->read(user_state, hash_of(i, NULL, 0), answer);
-        hash = hash_of(hash, answer, strnlen(answer, REPLICA_ANSWER_BYTES));
+        current_trial->read(user_state, trial_hash(i, NULL, 0), answer);
+        hash = trial_hash(hash, answer, strnlen(answer, REPLICA_ANSWER_BYTES));
     }
     end_read_only_call(plugin_state, user_state, false);
     return hash;
@@ -671,10 +642,10 @@ struct trial_hashes trial_plugin_run_standalone(time_t last_write)
         for (int i = 0; i < WRITES_PER_AGE; i++) {
             const size_t step = plugin_state->step_count;
 
-            add_step_at(plugin_state, hash_of(step, NULL, 0),
+            add_step_at(plugin_state, trial_hash(step, NULL, 0),
                         (uint64_t)second * 1000000);
             apply(plugin_state, COPY_FIRST, step + 1);
-            hash = hash_of(
+            hash = trial_hash(
                 hash, &plugin_state->steps[step].output[OUTPUT_APPLY].hash, 8);
         }
     }
@@ -687,5 +658,5 @@ struct trial_hashes trial_plugin_run_standalone(time_t last_write)
         (void)machine->save(held, write_snapshot_bytes, &all);
     }
     return (struct trial_hashes){.results = hash_reads(plugin_state, hash),
-                                 .snapshot = hash_of(0, all.at, all.count)};
+                                 .snapshot = trial_hash(0, all.at, all.count)};
 }
