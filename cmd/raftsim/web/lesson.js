@@ -115,7 +115,7 @@ function lostEntriesNote(entries) {
   const note = `Red frame: the entry was marked as committed, but leader S${leaderHere().id} lacks it.`;
   const crashed = entries.find(({id}) => isDown(id));
   if (!crashed) return note;
-  return `${note} The copy on crashed server S${crashed.id} does not make the entry safe: the leader would overwrite it if S${crashed.id} restarted.`;
+  return `${note} Restarting S${crashed.id} would not bring the entry back: the leader would overwrite that server’s copy too.`;
 }
 
 /* ---- Navigation ---------------------------------------------------------- */
