@@ -45,7 +45,7 @@ is_there() {
         #
         # shellcheck disable=SC2086 # the flags must be split into words
         printf '#if !__has_include(%s)\n#error\n#endif\n' "$1" |
-            $cc ${CPPFLAGS:-} -E -x c - >/dev/null 2>&1
+            $cc ${CPPFLAGS:-} -E -x c - -o /dev/null >/dev/null 2>&1
         ;;
     /*) [ -e "$1" ] ;;
     *) command -v "$1" >/dev/null 2>&1 ;;
