@@ -79,7 +79,7 @@ check-bugs: ## play the bug hunt for three bugs (N='1 2' picks others)
 check-grader: $(B)/raftsim ## test the grader with unusual submissions
 	@B='$(B)' MAKE='$(MAKE)' bash tests/e2e/labs/grader.sh
 
-check-labs: $(B)/raftsim ## grade correct and buggy solutions of every lab (MOST=3 limits the bugs)
+check-labs: $(B)/raftsim ## grade correct and buggy solutions of every lab (MOST=3: a quick run, with 3 bugs each)
 	@B='$(B)' MAKE='$(MAKE)' bash tests/e2e/labs/lab0.sh $(MOST)
 	@B='$(B)' MAKE='$(MAKE)' bash tests/e2e/labs/labs.sh $(MOST)
 	@B='$(B)' MAKE='$(MAKE)' bash tests/e2e/labs/class.sh ' ci'

@@ -19,7 +19,7 @@
 
 /* Limits the total size of unfinished writes; at the limit, all new requests
  * wait. Otherwise a follower's forwarded writes could fill its connection to
- * the leader, leaving no room for Raft messages. */
+ * the leader, and crowd out Raft messages. */
 enum {
     /* A peer's send queue (max_queue_bytes in net/net.h) must hold WINDOW_BYTES
      * plus one maximum-size write. The extra room is needed because we check

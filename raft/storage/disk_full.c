@@ -32,8 +32,8 @@ enum {
     MEASURE_INTERVAL_BYTES = 1 << 20,
     /* How long the WAL writer sleeps before retrying a write on a full disk. */
     TRY_MS = 50,
-    /* If there is no room for the "reserve" file, our emergency disk space, we
-     * try to create it once in each period of this many seconds. */
+    /* The "reserve" file holds our emergency disk space. If the disk is too
+     * full to create it, we retry once in each period of this many seconds. */
     PAUSE_S = 3
 };
 
@@ -128,7 +128,7 @@ static int fill_reserve(const struct disk *d, const struct disk_file *file,
 }
 
 /* Creates the "reserve" file, which sets aside disk space for emergencies.
- * Returns false if there is no room for the file.
+ * Returns false if the disk is too full to create the file.
  *
  * This is called only when the file system reports plenty of free space. A
  * result of false therefore means that a disk quota is exhausted. */

@@ -132,7 +132,8 @@ struct storage {
     bool has_reserve;
     /* Limits how often we try to create the file that reserves disk space for
      * emergencies (disk_full.c). We try once in each period of PAUSE_S seconds.
-     * This is the number of the period in which we last found no room, or 0. */
+     * This is the number of the period in which an attempt last failed, or 0.
+     */
     time_t reserve_at;
     time_t space_checked_s; /* when free disk space was last measured */
     struct loaded_wal loaded;

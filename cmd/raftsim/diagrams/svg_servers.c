@@ -116,8 +116,8 @@ struct segment {
      * 2". The label must not run into a log that is drawn to its right. */
     int label_width;
     /* A long diagram wraps into rows, which can split the bar that shows a
-     * server's role and term. True if this piece of the bar continues from the
-     * previous row. */
+     * server's role and term. True if this segment of the bar continues from
+     * the previous row. */
     bool is_continuation;
 };
 

@@ -104,9 +104,9 @@ static void remember_writes(struct player *player, size_t server_index,
 {
     for (size_t i = 0; i < player->proposed_count; i++) {
         if (player->write_count == PLAYER_MAX_WRITES) {
-            /* There is no room to track more pending writes. The remaining
-             * writes have already been proposed, but their clients will get no
-             * result. */
+            /* The table of pending writes is full. The remaining writes have
+             * already been proposed, but we cannot track them, so their clients
+             * will get no result. */
             return;
         }
         player->writes[player->write_count++] =

@@ -242,8 +242,8 @@ static void put_ways(FILE *out, const struct timeline *timeline)
 
 /* Prints two JSON lists about the scenario's text:
  * - "lines" has the line number of each command.
- * - "told" has what the scenario tells its reader: the text and position of
- *   each heading and each piece of commentary. */
+ * - "told" has the scenario's headings and commentary, each with its text and
+ *   its position in the scenario. */
 static void put_lines(FILE *out, const struct timeline *timeline)
 {
     const char *separator = "";
