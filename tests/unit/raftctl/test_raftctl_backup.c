@@ -3,6 +3,8 @@
  * test_raftctl_backup.c - tests `raftctl backup`, which must give the file its
  * final name only when the backup is complete.
  */
+#define _DEFAULT_SOURCE /* flock() */
+#include <errno.h>
 #include <fcntl.h>
 #include <stdatomic.h>
 #include <stdio.h>
@@ -16,7 +18,9 @@
 #include "cmd/raftctl/ctl.h"
 #include "http/response.h"
 #include "net/clock.h"
+#include "raft/storage/flush.h"
 #include "tests/t.h"
+#include "tests/unit/common/real_call.h"
 #include "tests/unit/http/http_fixture.h"
 
 static void back_up(const struct http_fixture *f, char *path, int status)
@@ -31,7 +35,7 @@ static void back_up(const struct http_fixture *f, char *path, int status)
     assert_int_equal(fclose(out), 0);
 }
 
-enum { FILE_BYTES = 100000 };
+enum { FILE_BYTES = 100000, PATH_BYTES = 1024 };
 
 static atomic_uint_fast64_t readable; /* of its bytes */
 static atomic_uint_fast64_t opens_at; /* once so many requests had a 200 */
@@ -92,7 +96,7 @@ HTTP_TEST_AS(only_a_whole_backup_gets_its_name, f, with_a_file)
 
 static void make_part(const char *path, const char *end, int *fd)
 {
-    char name[80];
+    char name[PATH_BYTES + 32];
 
     (void)snprintf(name, sizeof(name), "%s.raftctl%s", path, end);
     *fd = open(name, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
@@ -132,4 +136,89 @@ HTTP_TEST_AS(a_server_that_is_busy_is_not_given_up, f, with_a_file)
     opens_at = response_count(200) + 2;
     back_up(f, "-", CTL_OK);
     opens_at = 0;
+}
+
+/* ---- File systems that behave differently -------------------------------- */
+
+static bool acts_like_nfs;
+/* If not NULL, fsyncs of a directory are counted while this file exists. */
+static const char *watched_backup;
+static int directory_syncs, directory_sync_errno;
+
+int flock(int fd, int operation)
+{
+    if (acts_like_nfs && (operation & LOCK_EX) != 0 &&
+        (fcntl(fd, F_GETFL) & O_ACCMODE) == O_RDONLY) {
+        errno = EBADF;
+        return -1;
+    }
+    return REAL_CALL(flock)(fd, operation);
+}
+
+/* This replaces raft/storage/flush.c. */
+int flush_file(int file)
+{
+    return fsync(file);
+}
+
+int flush_directory(int directory)
+{
+    struct stat found;
+
+    if (watched_backup == NULL) {
+        return fsync(directory);
+    }
+    directory_syncs +=
+        fstatat(directory, strrchr(watched_backup, '/') + 1, &found, 0) == 0;
+    errno = directory_sync_errno;
+    return errno == 0 ? 0 : -1;
+}
+
+static void make_directory(char directory[PATH_BYTES])
+{
+    const char *const parent = getenv("TMPDIR");
+
+    (void)snprintf(directory, PATH_BYTES, "%s/raftctl.XXXXXX",
+                   parent != NULL && *parent != '\0' ? parent : "/tmp");
+    assert_non_null(mkdtemp(directory));
+}
+
+HTTP_TEST_AS(abandoned_temporary_file_is_removed_on_nfs, f, with_a_file)
+{
+    char directory[PATH_BYTES], path[PATH_BYTES + 8];
+    int abandoned;
+
+    make_directory(directory);
+    (void)snprintf(path, sizeof(path), "%s/b", directory);
+    make_part(path, "1", &abandoned);
+    assert_int_equal(close(abandoned), 0);
+    readable = FILE_BYTES;
+    acts_like_nfs = true;
+    back_up(f, path, CTL_OK);
+    acts_like_nfs = false;
+    assert_int_equal(unlink(path), 0);
+    assert_int_equal(rmdir(directory), 0); /* fails unless it is empty */
+}
+
+HTTP_TEST_AS(directory_is_fsynced_after_the_rename, f, with_a_file)
+{
+    static const struct {
+        int sync_errno, status;
+    } cases[] = {{0, CTL_OK}, {EINVAL, CTL_OK}, {EIO, CTL_FAILED}};
+    static char path[PATH_BYTES + 8];
+    char directory[PATH_BYTES];
+
+    make_directory(directory);
+    (void)snprintf(path, sizeof(path), "%s/b", directory);
+    readable = FILE_BYTES;
+    watched_backup = path;
+    for (size_t i = 0; i < T_COUNT(cases); i++) {
+        directory_syncs = 0;
+        directory_sync_errno = cases[i].sync_errno;
+        back_up(f, path, cases[i].status);
+        assert_int_equal(directory_syncs, 1);
+        assert_int_equal(unlink(path), 0);
+    }
+    watched_backup = NULL;
+    assert_int_equal(rmdir(directory), 0);
 }
