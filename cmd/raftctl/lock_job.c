@@ -8,10 +8,12 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
+#include <pthread.h>
 #include <signal.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "cmd/raftctl/lock_input.h"
 #include "cmd/raftctl/lock_processes.h"
 #include "net/clock.h"
 
@@ -41,6 +43,83 @@ static void terminate_processes(pid_t leader)
         }
         pause_briefly();
     }
+}
+
+/* Reaps every child that has exited, including orphans that raftctl has adopted
+ * as a container's process 1. Returns true if `wanted` has exited. */
+static bool reap(struct job *job, const struct child *wanted)
+{
+    struct child *const own[] = {&job->command, &job->watchdog, &job->witness};
+    int wait_status;
+    pid_t pid;
+
+    while ((pid = waitpid(-1, &wait_status, WNOHANG)) > 0) {
+        for (size_t i = 0; i < sizeof own / sizeof own[0]; i++) {
+            if (own[i]->pid == pid && !own[i]->has_exited) {
+                own[i]->has_exited = true;
+                own[i]->wait_status = wait_status;
+                own[i]->reaped_ns = net_clock_ns();
+            }
+        }
+    }
+    return wanted->has_exited;
+}
+
+/* ---- The witness process ------------------------------------------------- */
+
+/* systemd stops a service by signalling each of its processes. If raftctl also
+ * forwarded that signal, the job would get it twice, and many programs take a
+ * second SIGTERM or SIGINT as an order to skip their cleanup.
+ *
+ * A signal does not say who else received it. So raftctl keeps an idle child,
+ * the witness, and does not forward a signal that also kills the witness. The
+ * watchdog could not serve as the witness, because `pkill raftctl` reaches it
+ * but not the job. */
+
+/* The longest time between raftctl's signal and the witness's death. */
+enum { WITNESS_MS = 200 };
+
+/* Runs in a child process: executes cat(1) on a pipe that stays empty, so that
+ * the witness exits when raftctl does. */
+static _Noreturn void exec_witness(int input)
+{
+    sigset_t others;
+
+    (void)sigfillset(&others);
+    (void)sigdelset(&others, SIGTERM);
+    (void)sigdelset(&others, SIGINT);
+    (void)pthread_sigmask(SIG_SETMASK, &others, NULL);
+    /* A signal for raftctl's process group misses the job, so it must miss the
+     * witness too. */
+    if (setsid() > 0 && dup2(input, STDIN_FILENO) == STDIN_FILENO) {
+        (void)execlp("cat", "cat", (char *)NULL);
+    }
+    _exit(0); /* without a witness, raftctl forwards every signal */
+}
+
+/* Returns true if the signal that raftctl has just received was also sent to
+ * the job. May wait for WITNESS_MS. */
+static bool job_also_received(struct job *job, int number)
+{
+    const struct child *const witness = &job->witness;
+    const uint64_t began_ns = net_clock_ns();
+    const uint64_t window_ns = WITNESS_MS * NS_PER_MS;
+
+    if (witness->pid < 0 || (number != SIGTERM && number != SIGINT)) {
+        return false;
+    }
+    while (!reap(job, witness) && net_clock_ns() < began_ns + window_ns) {
+        pause_briefly();
+    }
+    const bool was_witnessed = witness->has_exited &&
+                               witness->reaped_ns + window_ns >= began_ns &&
+                               WIFSIGNALED(witness->wait_status) &&
+                               WTERMSIG(witness->wait_status) == number;
+
+    if (was_witnessed) {
+        job->witness.wait_status = 0; /* one death excuses only one signal */
+    }
+    return was_witnessed;
 }
 
 /* ---- Signals ------------------------------------------------------------- */
@@ -82,6 +161,15 @@ static void set_handler_unless_ignored(int number, void (*handler)(int))
     }
 }
 
+void job_reset_signals(void)
+{
+    sigset_t none;
+
+    (void)sigemptyset(&none);
+    (void)pthread_sigmask(SIG_SETMASK, &none, NULL);
+    set_handler(SIGCHLD, SIG_IGN);
+}
+
 void job_set_signal_handler(void (*handler)(int))
 {
     for (int i = 0; i < FORWARDED_COUNT; i++) {
@@ -94,7 +182,8 @@ void job_record_signals(void)
     job_set_signal_handler(record_signal);
     set_handler_unless_ignored(SIGTSTP, record_signal);
     set_handler_unless_ignored(SIGTTIN, record_signal);
-    /* SIGCHLD needs a handler only so that it interrupts pause_briefly(). */
+    /* With a handler, SIGCHLD interrupts pause_briefly(), and the kernel keeps
+     * each child's exit status for us. */
     set_handler(SIGCHLD, record_signal);
 }
 
@@ -118,7 +207,9 @@ static void forward_signals(struct job *job)
         if (is_pending[i]) {
             is_pending[i] = false;
             job->got_sigint |= forwarded_signals[i] == SIGINT;
-            processes_signal(job->command.pid, forwarded_signals[i]);
+            if (!job_also_received(job, forwarded_signals[i])) {
+                processes_signal(job->command.pid, forwarded_signals[i]);
+            }
         }
     }
     if (pending_stop != 0) {
@@ -207,16 +298,48 @@ static bool start_watchdog(struct job *job)
     return true;
 }
 
+static void start_witness(struct job *job)
+{
+    int ends[2];
+
+    job->witness.pid = -1;
+    if (!open_pipe(ends)) {
+        return;
+    }
+    job->witness.pid = fork();
+    if (job->witness.pid == 0) {
+        exec_witness(ends[0]);
+    }
+    (void)close(ends[0]);
+    job->witness_pipe = ends[1];
+    if (job->witness.pid < 0) {
+        (void)close(ends[1]);
+    }
+}
+
+static void stop_witness(struct job *job)
+{
+    if (job->witness.pid < 0) {
+        return;
+    }
+    if (!reap(job, &job->witness)) {
+        (void)kill(job->witness.pid, SIGKILL);
+        (void)waitpid(job->witness.pid, NULL, 0);
+    }
+    (void)close(job->witness_pipe);
+}
+
 /* Runs in a child process: sends the child's pid to the watchdog, and executes
- * the user's command. The watchdog can then terminate the command, even if
- * raftctl is killed right after fork(). */
-static _Noreturn void exec_command(char **command, int watchdog_pipe,
+ * the user's command with `input` as its standard input. The watchdog can then
+ * terminate the command, even if raftctl is killed right after fork(). */
+static _Noreturn void exec_command(char **command, int input, int watchdog_pipe,
                                    int error_pipe)
 {
     /* A new POSIX session lets us find all of the command's processes later. A
      * process group is not enough: programs such as timeout(1) leave their
      * group. A background group also cannot read from the terminal. */
-    if (setsid() > 0 && send_number(watchdog_pipe, (uint64_t)getpid())) {
+    if (setsid() > 0 && send_number(watchdog_pipe, (uint64_t)getpid()) &&
+        (input == STDIN_FILENO || dup2(input, STDIN_FILENO) == STDIN_FILENO)) {
         (void)execvp(command[0], command);
     }
     const int error = errno;
@@ -225,7 +348,7 @@ static _Noreturn void exec_command(char **command, int watchdog_pipe,
     _exit(error == ENOENT ? 127 : 126);
 }
 
-static bool start_command(struct job *job, char **command)
+static bool start_command(struct job *job, char **command, int input)
 {
     uint64_t error = 0;
     int ends[2];
@@ -235,7 +358,7 @@ static bool start_command(struct job *job, char **command)
     }
     job->command.pid = fork();
     if (job->command.pid == 0) {
-        exec_command(command, job->watchdog_pipe, ends[1]);
+        exec_command(command, input, job->watchdog_pipe, ends[1]);
     }
     close_keeping_errno(ends[1]);
     /* Wait until the child has called exec. By then the child has created its
@@ -249,14 +372,42 @@ static bool start_command(struct job *job, char **command)
     return job->command.pid > 0;
 }
 
+/* Starts the command with a pipe as its standard input (see lock_input.h). */
+static bool start_background_command(struct job *job, char **command)
+{
+    int ends[2];
+
+    if (!open_pipe(ends)) {
+        return false;
+    }
+    const bool has_started = start_command(job, command, ends[0]);
+
+    close_keeping_errno(ends[0]);
+    if (has_started) {
+        input_start_relay(ends[1]);
+    } else {
+        close_keeping_errno(ends[1]);
+    }
+    return has_started;
+}
+
 bool job_start(struct job *job, char **command, uint64_t deadline_ns)
 {
     *job = (struct job){.deadline_ns = deadline_ns};
     if (!start_watchdog(job)) {
         return false;
     }
-    if (!start_command(job, command)) {
-        close_keeping_errno(job->watchdog_pipe);
+    start_witness(job);
+    const bool has_started = input_belongs_to_foreground()
+                                 ? start_background_command(job, command)
+                                 : start_command(job, command, STDIN_FILENO);
+
+    if (!has_started) {
+        const int error = errno;
+
+        (void)close(job->watchdog_pipe);
+        stop_witness(job);
+        errno = error;
         return false;
     }
     /* After each renewal of the lock, raftctl writes the new deadline to the
@@ -268,18 +419,9 @@ bool job_start(struct job *job, char **command, uint64_t deadline_ns)
 
 /* ---- Supervising --------------------------------------------------------- */
 
-static bool reap(struct child *child)
-{
-    if (!child->has_exited) {
-        child->has_exited =
-            waitpid(child->pid, &child->wait_status, WNOHANG) == child->pid;
-    }
-    return child->has_exited;
-}
-
 bool job_is_gone(struct job *job)
 {
-    return reap(&job->command) && !processes_remain(job->command.pid);
+    return reap(job, &job->command) && !processes_remain(job->command.pid);
 }
 
 void job_extend(struct job *job, uint64_t deadline_ns)
@@ -299,7 +441,7 @@ enum job_state job_poll(struct job *job)
     if (now_ns >= job->deadline_ns) {
         return JOB_EXPIRED;
     }
-    if (reap(&job->watchdog)) {
+    if (reap(job, &job->watchdog)) {
         return WIFEXITED(job->watchdog.wait_status) ? JOB_EXPIRED
                                                     : JOB_UNWATCHED;
     }
@@ -320,8 +462,8 @@ bool job_terminate(struct job *job)
     /* The watchdog is the helper process that terminates the user's command.
      * Closing its pipe tells it to do so now. */
     (void)close(job->watchdog_pipe);
-    while (!reap(&job->watchdog)) {
-        (void)reap(&job->command);
+    stop_witness(job);
+    while (!reap(job, &job->watchdog)) {
         pause_briefly();
     }
     if (!WIFEXITED(job->watchdog.wait_status)) {

@@ -42,12 +42,15 @@ enum job_state {
 struct child {
     pid_t pid;
     bool has_exited;
-    int wait_status; /* waitpid()'s status; valid if has_exited */
+    /* The following fields are valid if has_exited. */
+    int wait_status; /* waitpid()'s status */
+    uint64_t reaped_ns;
 };
 
 struct job {
-    struct child command, watchdog;
-    int watchdog_pipe;
+    /* lock_job.c explains the witness. Its pid is -1 if it did not start. */
+    struct child command, watchdog, witness;
+    int watchdog_pipe, witness_pipe;
     uint64_t deadline_ns;
     /* When the user's command exits, its child processes get until this time to
      * exit too. The value is 0 while the command is still running. */
@@ -55,6 +58,11 @@ struct job {
     int exec_error;  /* errno if the command could not be executed */
     bool got_sigint; /* True if SIGINT was forwarded to the command. */
 };
+
+/* Unblocks all signals, because raftctl inherits its parent's signal mask. Also
+ * lets the kernel reap children until job_record_signals(): as a container's
+ * process 1, raftctl adopts every orphan. Call this first. */
+void job_reset_signals(void);
 
 /* Installs `handler` for the signals that raftctl forwards to the user's
  * command, such as SIGINT and SIGTERM. A signal that is ignored, as under
@@ -78,9 +86,9 @@ bool job_start(struct job *job, char **command, uint64_t deadline_ns);
  * user's command is terminated, unless the old deadline has already passed. */
 void job_extend(struct job *job, uint64_t deadline_ns);
 
-/* Waits a few milliseconds, forwards signals to the user's command, and returns
- * the command's state. After Ctrl-Z, suspends both the command and raftctl
- * until raftctl is continued. */
+/* Waits a few milliseconds, forwards signals to the user's command, reaps every
+ * child that has exited, and returns the command's state. After Ctrl-Z,
+ * suspends both the command and raftctl until raftctl is continued. */
 enum job_state job_poll(struct job *job);
 
 /* Terminates the job's remaining processes, with SIGTERM and later SIGKILL, and
