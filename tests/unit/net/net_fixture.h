@@ -30,6 +30,7 @@ struct test_peer {
     char listen[RAFT_MAX_ADDRESS_BYTES];
     size_t received_count; /* the last ones stand at [count % TEST_PEER_KEPT] */
     struct test_peer_message received[TEST_PEER_KEPT];
+    size_t forwarded_count, forwarded_bytes; /* FORWARDED frames received */
     size_t hello_count;
     struct net_hello hello_received; /* the last one */
     size_t invited_count;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT
  *
- * test_net_replies.c - tests replies to servers that are not in this server's
- * configuration, which may be out of date (section 6).
+ * test_net_replies.c - tests that a reply uses the connection that carried its
+ * request.
  */
 #include "tests/t.h"
 
@@ -60,15 +60,121 @@ NET_TEST(only_answers_take_that_way)
     t_u64_eq(test_peer_dropped(answers), 2);
     answer(answers, RAFT_REQUEST_VOTE_RESULT, 3, 4); /* never seen */
     t_u64_eq(test_peer_dropped(answers), 3);
-    /* A member of ours that cannot be reached is not answered so. */
-    test_peer_dial_address(answers, 1, "127.0.0.1:1");
-    answer(answers, RAFT_REQUEST_VOTE_RESULT, 1, 4);
-    t_u64_eq(test_peer_dropped(answers), 4);
-    test_peer_dial_address(answers, 9, "127.0.0.1:1");
-    answer(answers, RAFT_REQUEST_VOTE_RESULT, 1, 4);
-    UNTIL(asks->received_count == 1);
-    t_u64_eq(test_peer_dropped(answers), 4);
 }
+
+NET_TEST(a_member_that_we_cannot_dial_still_gets_its_reply)
+{
+    struct test_peer *asks = test_peer_create_open(1, CLUSTER);
+    struct test_peer *answers = test_peer_create_open(2, CLUSTER);
+
+    test_peer_dial(asks, answers, NULL, true);
+    test_peer_dial_address(answers, 1, "127.0.0.1:1");
+    UNTIL(test_peer_connected(asks, 2) && answers->hello_count > 0);
+    answer(answers, RAFT_REQUEST_VOTE_RESULT, 1, 4);
+    t_u64_eq(test_peer_dropped(answers), 0);
+    UNTIL(asks->received_count == 1);
+}
+
+/* ---- Replies do not wait behind bulk data -------------------------------- */
+
+/* A poll reads at most 256 KiB from each connection, so this much data takes
+ * many polls to arrive, whatever the speed of the machine. */
+enum { BULK_BYTES = 8 << 20 };
+
+static const uint8_t payload[BULK_BYTES];
+
+NET_TEST(a_heartbeat_reply_overtakes_forwarded_writes)
+{
+    struct test_peer *leader = test_peer_create_open(1, CLUSTER);
+    struct test_peer *follower = test_peer_create_open(2, CLUSTER);
+
+    test_peer_connect_both(leader, follower);
+    assert_true(net_send_forwarded(follower->net, 1, payload, BULK_BYTES));
+    answer(follower, RAFT_APPEND_ENTRIES_RESULT, 1, 4);
+    UNTIL(leader->received_count == 1);
+    t_u64_eq(leader->forwarded_count, 0);
+}
+
+NET_TEST(replies_to_forwarded_writes_overtake_log_entries)
+{
+    /* As many replies as a raftd follower can wait for. */
+    enum { REPLIES = 1024, REPLY_BYTES = 30 };
+    struct test_peer *leader = test_peer_create_open(1, CLUSTER);
+    struct test_peer *follower = test_peer_create_open(2, CLUSTER);
+
+    test_peer_connect_both(leader, follower);
+    test_peer_append(leader, 2, 4, 1, BULK_BYTES);
+    for (size_t i = 0; i < REPLIES; i++) {
+        assert_true(net_reply_forwarded(leader->net, 2, payload, REPLY_BYTES));
+    }
+    UNTIL(follower->forwarded_count == REPLIES);
+    t_u64_eq(follower->received_count, 0);
+}
+
+NET_TEST(long_replies_and_floods_of_replies_arrive_without_a_disconnect)
+{
+    enum { REPLIES = 1000 };
+    struct test_peer *leader = test_peer_create_open(1, CLUSTER);
+    struct test_peer *follower = test_peer_create_open(2, CLUSTER);
+
+    test_peer_connect_both(leader, follower);
+    for (size_t i = 0; i < REPLIES; i++) {
+        assert_true(net_reply_forwarded(leader->net, 2, payload,
+                                        FRAME_MAX_HELLO_BYTES + i % 2));
+    }
+    test_peer_heartbeat(follower, 1, 4, 0);
+    UNTIL(follower->forwarded_count == REPLIES || test_peer_rejected(follower));
+    t_u64_eq(test_peer_rejected(follower), 0);
+    UNTIL(leader->received_count == 1);
+}
+
+/* Connects to server 1 as server 2, whose newest protocol is `version`. */
+static void connect_as(struct mock_peer *peer, const struct test_peer *server,
+                       unsigned version, raft_server_id to)
+{
+    mock_peer_connect(peer, server);
+    peer->sequence = mock_peer_sequence(version);
+    mock_peer_send_hello(peer, 2, CLUSTER, to);
+    UNTIL(mock_peer_got_hello(peer, NULL));
+}
+
+NET_TEST(an_older_server_gets_no_forwarded_reply_on_its_own_connection)
+{
+    struct test_peer *server = test_peer_create_open(1, CLUSTER);
+    struct mock_peer older;
+
+    connect_as(&older, server, 8, 1);
+    assert_false(net_reply_forwarded(server->net, 2, payload, 30));
+    mock_peer_close(&older);
+}
+
+NET_TEST(a_reply_takes_the_connection_that_the_peer_used_last)
+{
+    struct test_peer *server = test_peer_create_open(1, CLUSTER);
+    struct mock_peer stale, live;
+
+    connect_as(&stale, server, FRAME_VERSION, 1);
+    /* A HELLO to server 0 leaves the older connection open. */
+    connect_as(&live, server, FRAME_VERSION, RAFT_NO_SERVER);
+    const uint64_t later_ns = net_clock_ns() + 2 * NS_PER_MS;
+
+    UNTIL(net_clock_ns() >= later_ns);
+    mock_peer_send_vote(&live, 2, 1, CLUSTER, 3);
+    UNTIL(server->received_count == 1);
+    answer(server, RAFT_REQUEST_VOTE_RESULT, 2, 3);
+    UNTIL(
+        mock_peer_count_frames(&live, RAFT_REQUEST_VOTE_RESULT, FRAME_VERSION) +
+            mock_peer_count_frames(&stale, RAFT_REQUEST_VOTE_RESULT,
+                                   FRAME_VERSION) ==
+        1);
+    t_u64_eq(
+        mock_peer_count_frames(&stale, RAFT_REQUEST_VOTE_RESULT, FRAME_VERSION),
+        0);
+    mock_peer_close(&stale);
+    mock_peer_close(&live);
+}
+
+/* ---- Which servers may get and send replies ------------------------------ */
 
 /* He would hang up: version 1 takes answers on his own way in only. */
 NET_TEST(older_servers_and_strangers_get_no_such_answer)
