@@ -4,8 +4,13 @@
  *
  * The leader sends each follower the entries from that follower's next_index
  * onward. A successful reply raises match_index, and a rejection lowers
- * next_index. Commitment is in commit.c; pipelining and flow control are in
- * extensions/progress.c.
+ * next_index. Commitment is in commit.c.
+ *
+ * The raft_progress_*() functions (extensions/progress.c) decide when to send,
+ * and how much. On a first reading, assume that the leader sends one request
+ * and waits for its reply. With pipelining, it does not wait once it knows
+ * where the follower's log matches its own: it advances next_index as it sends,
+ * so that several requests can be in flight.
  */
 #include "raft/internal.h"
 
@@ -60,6 +65,7 @@ void raft_send_entries(struct raft *r, size_t slot, struct raft_effects *out)
         raft_send_chunk(r, slot, out);
         return;
     }
+    /* Without pipelining, this loop sends at most one request. */
     for (int i = 0; i < RAFT_MAX_APPENDS_PER_STEP; i++) {
         if (!rule_if(out, LDR_3, lacks_entries(r, slot)) ||
             !raft_progress_may_send(r, slot, out)) {

@@ -101,16 +101,18 @@ void raft_on_install_snapshot(struct raft *r, const struct raft_message *m,
         return;
     }
     raft_follow_leader(r, m->from, out);
-    const bool installed =
-        !rule_if(out, IS_5, is->last_included_index > r->commit_index);
+    const bool is_needed =
+        rule_if(out, IS_5, is->last_included_index > r->commit_index);
 
-    if (!installed && !is->is_heartbeat) {
+    if (is_needed && !is->is_heartbeat) {
         take_piece(r, m, out);
         if (!is->done) {
             rule(out, IS_4);
         }
     }
-    reply(r, m, installed, out);
+    /* If we already have all that the snapshot covers, we report it as
+     * installed, so that the leader stops sending it. */
+    reply(r, m, !is_needed, out);
 }
 
 /* Tells the leader that we have installed its snapshot. This saves time: the
