@@ -2,9 +2,9 @@
  *
  * rules.h - the list of all the Raft rules that the core implements.
  *
- * Each rule has a tag, such as AE_4, which names it in the code. Its
- * identifier, such as Fig2:AE.4, says where to find it in the extended Raft
- * paper.
+ * Each rule has a tag, such as AE_4, which names it in the code, the documents
+ * and the simulator. Its identifier, such as Fig2:AE.4, says where to find it
+ * in the extended Raft paper, and is used in output that programs parse.
  *
  * Never change a tag or an identifier: scenarios, links and metrics use them.
  * `make rules` generates docs/paper-map.md from this list. */

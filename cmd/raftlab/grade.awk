@@ -279,8 +279,8 @@ END {
     print "Lab " lab "\n\nPoints Rule         Tests  Description"
     for (i = 1; i <= count; i++) {
         tag = row[i]
-        wrap(sprintf("%d/%d    %-11s %3d/%-3d ", point[tag], of[tag], place[tag], \
-            passed[tag], tests[tag]), sprintf("%27s", ""), says[tag])
+        wrap(sprintf("%d/%d    %-11s %3d/%-3d ", point[tag], of[tag], \
+            place[tag] == "-" ? "-" : tag, passed[tag], tests[tag]), sprintf("%27s", ""), says[tag])
         if (tag in program) {
             print_failed(tag)
         } else if (point[tag] < of[tag]) {

@@ -71,7 +71,7 @@ static void send_or_hold(struct raft_node *node)
         const struct raft_message *message = &node->out.messages[i];
 
         if (message->needs_write > node->persisted) {
-            raft_held_add(&node->held, message); /* Fig2:PS.1 */
+            raft_held_add(&node->held, message); /* PS_1 */
         } else if (message->type == RAFT_INSTALL_SNAPSHOT) {
             send_snapshot_chunk(node, message);
         } else {

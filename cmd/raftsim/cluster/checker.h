@@ -20,7 +20,7 @@
  * - A server saves its state before sending a message that depends on that
  *   state (Fig2:PS).
  * - A leader counts an entry as replicated only if it is on disk (Fig2:LDR).
- * - A server uses the latest configuration in its log (Sec6:MB.1).
+ * - A server uses the latest configuration in its log (MB_1).
  * - Reads are linearizable (Sec8).
  * - Terms, commit_index and last_applied never decrease.
  *
@@ -83,7 +83,7 @@ void checker_send(struct checker *checker, size_t server_index,
                   const struct raft_message *message);
 
 /* Checks that the term, vote or entries that message `m` depends on are on its
- * sender's disk (Fig2:PS.1). Returns NULL if so. Otherwise returns an error
+ * sender's disk (PS_1). Returns NULL if so. Otherwise returns an error
  * message, which the caller must not free.
  *
  * `core` is the sender's Raft state, or NULL if unavailable. */

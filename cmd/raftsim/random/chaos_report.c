@@ -42,7 +42,7 @@ void chaos_print_totals(const struct chaos_totals *totals, FILE *out)
         const struct raft_rule_text *text = raft_rule_text((enum raft_rule)i);
         const struct raft_rule_count *count = &totals->cluster.rules[i];
 
-        fprintf(out, "%-12s %12" PRIu64, text->place, count->taken);
+        fprintf(out, "%-12s %12" PRIu64, text->tag, count->taken);
         if (text->kind == RAFT_GUARD) {
             fprintf(out, " %12" PRIu64, count->declined);
         }
@@ -82,10 +82,10 @@ unsigned chaos_count_missing(const struct chaos_totals *totals, FILE *out)
              * that fault, because Raft cannot guarantee safety after it. */
             continue;
         }
-        missing += report_if_missing(count->taken, text->place, " taken", out);
+        missing += report_if_missing(count->taken, text->tag, " taken", out);
         if (text->kind == RAFT_GUARD) {
-            missing += report_if_missing(count->declined, text->place,
-                                         " declined", out);
+            missing +=
+                report_if_missing(count->declined, text->tag, " declined", out);
         }
     }
     return missing;

@@ -145,9 +145,8 @@ static server_set servers_of(const struct event_summary *event_summary,
     return servers;
 }
 
-/* Prints the Raft rules that each server evaluated, as in "S1,S2 Fig2:AE.4"
- * (Figure 2, AppendEntries, step 4). For a rule of the form "if X, then do Y",
- * a trailing '-' means that X was false. */
+/* Prints the Raft rules that each server evaluated, as in "S1,S2 AE_4". For a
+ * rule of the form "if X, then do Y", a trailing '-' means that X was false. */
 static void print_rule_tags(FILE *out,
                             const struct event_summary *event_summary)
 {
@@ -172,7 +171,7 @@ static void print_rule_tags(FILE *out,
 
             if (servers[k] == same) {
                 snprintf(word, sizeof(word), "%s%s",
-                         raft_rule_text(r->rule)->place, r->taken ? "" : "-");
+                         raft_rule_text(r->rule)->tag, r->taken ? "" : "-");
                 column = print_wrapped(out, column, word);
                 servers[k] = 0;
             }
@@ -196,7 +195,7 @@ static void explain(FILE *out, const struct event_summary_rule *r,
         return;
     }
     fputs("     why       ", out);
-    column = print_wrapped(out, TEXT_COLUMN, text->place);
+    column = print_wrapped(out, TEXT_COLUMN, text->tag);
     if (r->values != NULL) {
         column = print_wrapped(out, column, r->values);
     }

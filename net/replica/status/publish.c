@@ -12,7 +12,7 @@
 
 /* Records the leader's commit index, which a starting server must reach before
  * it reports itself ready. Our own commitIndex will not do, because it covers
- * only entries that we have already received (Fig2:AE.5). */
+ * only entries that we have already received (AE_5). */
 void status_on_append_entries(struct server *server,
                               const struct raft_message *message)
 {

@@ -123,7 +123,7 @@ static void start(struct test_server *s, const struct given *g, raft_term term,
                                            .log = log,
                                            .initial_config = &s->config}});
     assert_int_equal(s->error, RAFT_OK);
-    /* Skip the vote delay after a restart (D6.4:LS.2), which has its own
+    /* Skip the vote delay after a restart (LS_2), which has its own
      * tests. */
     if (term > 0) {
         s->raft->ticks_since_leader = s->settings.election_ticks_max;

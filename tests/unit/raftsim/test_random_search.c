@@ -55,7 +55,7 @@ TEST(every_seed_is_run_and_counted)
     assert_int_equal(said.code, RAFTSIM_OK);
     assert_string_equal(said.err, "");
     assert_non_null(strstr(said.out, "  elections won\n"));
-    assert_non_null(strstr(said.out, "\nFig2:AE.3 "));
+    assert_non_null(strstr(said.out, "\nAE_3 "));
     assert_non_null(strstr(said.out, "\n7 runs, "));
     assert_non_null(strstr(said.out, " inputs, no violation, "));
     forget(&said);
@@ -178,7 +178,7 @@ TEST(what_never_came_up_is_named)
     assert_string_equal(
         text,
         "never happened: pauses of a server (its clock then jumps ahead)\n"
-        "never happened: Fig2:AE.4 taken\n"
-        "never happened: Sec542:CM.1 declined\n");
+        "never happened: AE_4 taken\n"
+        "never happened: CM_1 declined\n");
     free(text);
 }

@@ -103,7 +103,7 @@ TRACED_CLUSTER_TEST(messages_are_received_after_they_were_sent, c)
     replay_close(replay);
 }
 
-/* Fig2:PS.1 is to be seen in the replay, too. */
+/* PS_1 is to be seen in the replay, too. */
 TRACED_CLUSTER_TEST(an_answer_arrives_after_the_write_that_it_needs, c)
 {
     raft_write_seq done[TRACED_CLUSTER_SERVERS] = {0};

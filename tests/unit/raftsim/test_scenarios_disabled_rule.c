@@ -110,7 +110,7 @@ TEST(rule_taken_away_is_not_told_as_at_work)
 TEST(story_goes_on_past_what_no_longer_fits)
 {
     const struct trial trial = {
-        .rule = "CM.1", /* as the paper map writes it */
+        .rule = "CM.1", /* the older spelling of CM_1 */
         .lines = "elect S1\ntimeout S1\nrestart S1\ndrop S2>S1\nexpect "
                  "S1.term=9\nsnapshot S1\ncrash S2\ncrash S2\nput S2 x=1\n"};
 
