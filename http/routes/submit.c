@@ -19,7 +19,8 @@ static bool lost_its_leader(const struct http_request *request,
                             const struct request_result *result)
 {
     return result->outcome == REQUEST_UNKNOWN &&
-           params->type == REQUEST_WRITE && params->until_ns != 0 &&
+           params->type == REQUEST_WRITE &&
+           params->forwarding == FORWARD_ONCE &&
            net_clock_ns() < request->deadline_ns;
 }
 

@@ -253,6 +253,7 @@ static struct call *create_call(struct calls *calls,
     struct request_params timed = *params;
     struct call *call = malloc(sizeof *call);
 
+    timed.forwarding = FORWARD_UNTIL_DEADLINE;
     timed.until_ns = net_clock_ns() + calls->timeout_ms * NS_PER_MS;
     if (call != NULL) {
         *call = (struct call){.calls = calls};

@@ -145,7 +145,9 @@ static void dispatch_requests(struct server *server, struct request *request)
         case REQUEST_READ_LEASE:
         case REQUEST_READ_CONSISTENT:
         case REQUEST_RENEW_SESSION:
-            reads_add(&server->reads, request);
+            if (route_new_requests(server, request) != NULL) {
+                reads_add(&server->reads, request);
+            }
             break;
         case REQUEST_CHANGE_MEMBERS:
             changes_submit(server, request);
@@ -175,7 +177,7 @@ static void reject_requests(struct server *server, struct request *request)
         if (request_params_of(request)->type == REQUEST_STOP) {
             handle_stop(server, request);
         } else {
-            results_add(server, request, REQUEST_NOT_LEADER, NULL);
+            route_failed_request(server, request, REQUEST_NOT_LEADER);
         }
         request = next;
     }

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MIT
  *
  * forwarding.h - forwards writes and reads from a follower to the leader, over
- * the existing Raft connection. All functions run on the event loop thread.
+ * the existing Raft connection. routing.h decides which requests come here. All
+ * functions run on the event loop thread.
  *
  * For both writes and reads, the leader replies with its last applied index.
  * The follower waits until it has applied that index too, so that its clients
@@ -22,8 +23,8 @@ struct forwarded_request {
     /* The server that the request was sent to; RAFT_NO_SERVER while it waits to
      * be sent. */
     raft_server_id to;
-    /* The earliest time at which to send or resend the request. For a request
-     * that may be sent only once, this is instead the time at which to stop
+    /* The earliest time at which to send or resend the request. For a
+     * FORWARD_ONCE request, this is instead the time at which to stop
      * waiting. */
     uint64_t retry_ns;
     /* The log index that this follower must apply before answering the client,
@@ -54,14 +55,17 @@ struct forwarded {
 
 struct server;
 
-/* Takes ownership of a request, which forward_poll() will send to the leader.
- * Returns false if the request cannot be forwarded; the caller must then
- * complete it.
- *
- * Requests are normally sent in order, and resent if the leader changes. We
- * never resend a write that may have taken effect, or a request with a nonzero
- * `policy`. */
-bool forward_submit(struct server *server, struct request *request);
+/* Returns true if requests of this type can be forwarded, and the table has
+ * room for another. The next two functions require that. Both take ownership of
+ * the request. */
+bool forward_accepts(const struct server *server, enum request_type type);
+/* Sends a FORWARD_ONCE request to `leader`. */
+void forward_once(struct server *server, struct request *request,
+                  raft_server_id leader);
+/* Queues a FORWARD_UNTIL_DEADLINE request, which forward_poll() sends once a
+ * leader is known. Requests are normally sent in order. A write that may have
+ * taken effect is never resent. */
+void forward_until_deadline(struct server *server, struct request *request);
 /* Sends, retries, completes or times out the forwarded requests. Called once
  * per event loop iteration. */
 void forward_poll(struct server *server);

@@ -52,16 +52,20 @@ static void complete_list(struct server *server, struct request **list,
     struct request *request = *list;
 
     *list = NULL;
+    if (outcome != REQUEST_DONE) {
+        route_failed_list(server, request, outcome);
+        return;
+    }
     while (request != NULL) {
         struct request *next = request_next(request);
         const struct request_params *params = request_params_of(request);
         struct apply_result renewed = {0, 0};
 
-        if (outcome == REQUEST_DONE && params->type == REQUEST_RENEW_SESSION) {
+        if (params->type == REQUEST_RENEW_SESSION) {
             renewed.result = server->hooks.renew_session(
                 server->hooks.self, params->session, net_clock_ns());
         }
-        results_add(server, request, outcome, &renewed);
+        results_add(server, request, REQUEST_DONE, &renewed);
         request = next;
     }
 }
@@ -102,7 +106,7 @@ static void start_level(struct server *server, struct request **waiting,
 }
 
 /* Moves the next batch of reads from the request queue to the waiting list.
- * Returns the size of the batch, or 0 if no batch is ready. */
+ * Returns the size of the batch, or 0 if there is none for this server. */
 static size_t add_batch(struct server *server, uint64_t now_ns)
 {
     struct reads *reads = &server->reads;
@@ -114,8 +118,9 @@ static size_t add_batch(struct server *server, uint64_t now_ns)
     if (wanted < FEW_READS) {
         wanted = reads->batcher.wanted = 1;
     }
-    struct request *request = request_queue_take_batch(
-        server->request_queue, REQUEST_BATCH_READS, wanted);
+    struct request *request = route_new_requests(
+        server, request_queue_take_batch(server->request_queue,
+                                         REQUEST_BATCH_READS, wanted));
     size_t count = 0;
 
     for (; request != NULL; count++) {

@@ -75,7 +75,7 @@ void reads_broadcast_commit(struct server *server);
 void reads_on_result(struct server *server,
                      const struct raft_read_answer *answer);
 
-/* Completes every waiting and in-flight read with the given outcome. */
+/* Passes every waiting and in-flight read to route_failed_request(). */
 void reads_complete_all(struct server *server, enum request_outcome outcome);
 
 #endif

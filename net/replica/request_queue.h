@@ -129,23 +129,32 @@ struct request_member {
     char name[64]; /* the member's name; "" if none was given */
 };
 
+/* What a server that is not the leader does with a request. */
+enum request_forwarding {
+    /* Fail it with REQUEST_NOT_LEADER. */
+    FORWARD_NEVER = 0,
+    /* Send it to the leader at most once, and only if that is possible at once.
+     * If it has no effect, fail it with REQUEST_NOT_LEADER. raftd's HTTP
+     * handlers choose this, because they do their own retries. */
+    FORWARD_ONCE,
+    /* Wait for a leader, and send the request again for as long as it is known
+     * to have had no effect. The library's calls choose this. */
+    FORWARD_UNTIL_DEADLINE
+};
+
 /* The parameters of a request. They are copied when the request is created,
  * along with the command or the member list. */
 struct request_params {
     enum request_type type;
+    enum request_forwarding forwarding;
     /* The request's deadline, by net_clock_ns(); 0 for none. After it, a write
      * is no longer proposed, and a membership change stops waiting for new
-     * servers.
-     *
-     * A request without a deadline is never forwarded, because it could wait
-     * forever for a lost reply. */
+     * servers. A request that may be forwarded must have one, because the reply
+     * could be lost. */
     uint64_t until_ns;
-    /* A hash of the access tokens and size limits that the caller checked this
-     * request against; 0 if unchecked. The leader rejects a forwarded request
-     * if its own hash differs.
-     *
-     * Only raftd's HTTP handlers supply a hash. They also do their own retries,
-     * so a request with a hash is forwarded only once. */
+    /* With FORWARD_ONCE, a hash of the access tokens and size limits that the
+     * caller checked this request against. The leader rejects the request if
+     * its own hash differs. */
     uint64_t policy;
     const uint8_t *command; /* the state machine command of a write */
     size_t command_bytes;

@@ -27,17 +27,6 @@ static void add_leader_address(const struct server *server,
     }
 }
 
-void results_add_list(struct server *server, struct request *requests,
-                      enum request_outcome outcome)
-{
-    while (requests != NULL) {
-        struct request *next = request_next(requests);
-
-        results_add(server, requests, outcome, NULL);
-        requests = next;
-    }
-}
-
 void results_deliver(struct server *server)
 {
     struct results *results = &server->results;
@@ -72,18 +61,6 @@ void results_add(struct server *server, struct request *request,
                  enum request_outcome outcome,
                  const struct apply_result *applied)
 {
-    /* A write that a new leader overwrote had no effect, so we can safely
-     * resend it. But do not resend for raftd's HTTP handlers, which do their
-     * own retries. Their requests have a nonzero `policy`. */
-    const bool repeats = outcome == REQUEST_SUPERSEDED &&
-                         request_params_of(request)->policy == 0;
-
-    if ((outcome == REQUEST_NOT_LEADER || repeats) &&
-        forward_submit(server, request)) {
-        /* The request had no effect here, and will be forwarded to the
-         * leader. */
-        return;
-    }
     if (request_params_of(request)->type == REQUEST_WRITE) {
         server->status.counts.writes[outcome]++;
     }

@@ -43,22 +43,15 @@ struct results {
 struct server;
 
 /* Buffers the result of a read or a write. `applied` is the state machine's
- * result, or NULL if there is none.
- *
- * Exception: a request that failed only because we are not the leader is
- * forwarded to the leader, if possible. Its result is then buffered later. */
+ * result, or NULL if there is none. */
 void results_add(struct server *server, struct request *request,
                  enum request_outcome outcome,
                  const struct apply_result *applied);
-/* Buffers the final result of a request that was forwarded to the leader. Use
- * this instead of results_add(), which might forward a failed request again. */
+/* Like results_add(), for a FORWARD_ONCE request that was forwarded. The
+ * metrics count it as a request that reached a follower. */
 void results_add_forwarded(struct server *server, struct request *request,
                            enum request_outcome outcome,
                            const struct apply_result *applied);
-/* Calls results_add() with the same outcome for every request in a linked
- * list. */
-void results_add_list(struct server *server, struct request *requests,
-                      enum request_outcome outcome);
 /* Completes the requests whose results were buffered by results_add(). */
 void results_deliver(struct server *server);
 

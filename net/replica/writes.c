@@ -80,7 +80,7 @@ static void reject_batch(struct server *server, const struct batch *batch,
                          enum request_outcome outcome)
 {
     for (size_t i = 0; i < batch->count; i++) {
-        results_add(server, batch->requests[i], outcome, NULL);
+        route_failed_request(server, batch->requests[i], outcome);
     }
 }
 
@@ -192,8 +192,8 @@ static bool waits_for_transfer(struct server *server, uint64_t now_ns)
 
 void writes_complete_all(struct server *server, enum request_outcome outcome)
 {
-    results_add_list(server, server->deferred, outcome);
-    results_add_list(server, server->writes, outcome);
+    route_failed_list(server, server->deferred, outcome);
+    route_failed_list(server, server->writes, outcome);
     server->deferred = server->writes = NULL;
 }
 
@@ -250,7 +250,8 @@ void writes_poll(struct server *server, bool accepts_requests)
     }
     for (;;) {
         if (server->writes == NULL && accepts_requests) {
-            server->writes = next_writes(server, now_ns);
+            server->writes =
+                route_new_requests(server, next_writes(server, now_ns));
         }
         if (server->writes == NULL || bytes >= BATCH_BYTES ||
             !propose_next_batch(server, &server->writes, &bytes, now_ns)) {
@@ -268,18 +269,21 @@ void writes_on_applied(struct server *server, raft_index index, raft_term term,
     struct pending_write write;
 
     while (pending_pop_decided(&server->pending, index, term, &write)) {
-        enum request_outcome outcome = pending_outcome(&write, index, term);
+        const enum request_outcome outcome =
+            pending_outcome(&write, index, term);
 
-        if (outcome == REQUEST_DONE && applied == NULL) {
-            outcome = REQUEST_UNKNOWN;
-        } else if (outcome == REQUEST_DONE) {
+        if (outcome != REQUEST_DONE) {
+            route_failed_request(server, write.request, outcome);
+        } else if (applied == NULL) {
+            results_add(server, write.request, REQUEST_UNKNOWN, NULL);
+        } else {
             server->batcher.round_ns = now_ns - write.proposed_ns;
             histogram_add(&server->status.counts.commits,
                           server->batcher.round_ns);
             request_set_reply(write.request, server->reply.bytes,
                               server->reply.byte_count);
+            results_add(server, write.request, REQUEST_DONE, applied);
         }
-        results_add(server, write.request, outcome, applied);
     }
 }
 

@@ -39,8 +39,8 @@ bool forwarded_changes_submit(struct server *server, struct request *request)
 {
     const struct request_params *params = request_params_of(request);
 
-    if (params->until_ns == 0 || params->change == REQUEST_MEMBERS_SET ||
-        params->member_count != 1) {
+    if (params->forwarding != FORWARD_UNTIL_DEADLINE ||
+        params->change == REQUEST_MEMBERS_SET || params->member_count != 1) {
         return false;
     }
     for (size_t i = 0; i < FORWARDED_CHANGES_MAX; i++) {
@@ -250,6 +250,7 @@ static void handle_change(struct server *server, raft_server_id from,
     struct request_member member = {.id = get_u64(bytes + CHANGE_MEMBER_AT)};
     const struct request_params params = {
         .type = REQUEST_CHANGE_MEMBERS,
+        .forwarding = FORWARD_UNTIL_DEADLINE,
         .until_ns =
             net_clock_ns() + get_u32(bytes + CHANGE_TIMEOUT_AT) * NS_PER_MS,
         .change = bytes[CHANGE_KIND_AT],

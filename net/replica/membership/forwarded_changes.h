@@ -41,8 +41,8 @@ struct server;
  * ownership of the request and returns true.
  *
  * Returns false if the queue is full; the caller must then answer the client.
- * Also returns false unless the request has a deadline and adds or removes
- * exactly one server. */
+ * Also returns false unless the request is FORWARD_UNTIL_DEADLINE, and adds or
+ * removes exactly one server. */
 bool forwarded_changes_submit(struct server *server, struct request *request);
 /* Sends waiting membership changes from this follower to the leader. Also
  * answers the clients whose changes have finished or timed out. Called once per

@@ -43,8 +43,13 @@ static bool may_forward(struct http_fixture *f, const char *header,
 
     (void)pthread_mutex_unlock(&f->lock);
     assert_int_not_equal(params.type, 0);
-    t_u64_eq(params.policy, params.until_ns != 0 ? http_policy(f->http) : 0);
-    return params.until_ns != 0;
+    if (params.forwarding == FORWARD_NEVER) {
+        return false;
+    }
+    t_u64_eq(params.forwarding, FORWARD_ONCE);
+    t_u64_eq(params.policy, http_policy(f->http));
+    assert_true(params.until_ns != 0);
+    return true;
 }
 
 HTTP_TEST(key_requests_may_use_the_peer_connection, f)
