@@ -2,10 +2,7 @@
  *
  * raft_event_log.c - logs votes, appended entries and commits, so that a
  * student can follow what a cluster does. The flag --lab turns this on. Unlike
- * debug logging, it leaves out heartbeats.
- *
- * The demo cluster (`make cluster`) shows these lines through
- * cluster_narrate.awk. */
+ * debug logging, it leaves out heartbeats. */
 #include "cmd/raftd/raftd.h"
 
 #define MIN_INTERVAL_NS (1000 * NS_PER_MS)

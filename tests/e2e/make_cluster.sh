@@ -18,20 +18,41 @@ cmp "$work/clone/out/cluster.sh" cmd/raftd/cluster.sh || fail "line ends"
 # ---- The narration is bounded, and omits routine lines -----------------------
 narrate() { awk -v logs=LOGS -f cmd/raftd/cluster_narrate.awk; }
 same "a warning" \
-    "$(echo 'ts=1 level=warn node=node1 msg="slow disk" ms=900 node1' | narrate)" \
+    "$(echo 'log node1 ts=1 level=warn node=node1 msg="slow disk" ms=900' | narrate)" \
     'node1: warn: "slow disk" ms=900'
 same "a routine line" \
-    "$(echo 'ts=1 level=info node=node1 msg="peer connected" node1' | narrate)" ''
-same "a range of entries" \
-    "$(echo 'ts=1 level=info node=node2 msg="committed entries" first=5 last=90 node2' |
-        narrate)" 'node2 commits entries 5 to 90'
-flood=$(for ((i = 0; i < 100; i++)); do echo "line $i node1"; done | narrate)
+    "$(echo 'log node1 ts=1 level=info node=node1 msg="peer connected"' | narrate)" ''
+flood=$(for ((i = 0; i < 100; i++)); do echo "log node1 line $i"; done | narrate)
 like "a flood" "$flood" "*node1: line 59?[[]cluster] 40 more lines are in LOGS"
+
+same "each exit comes before the election that it causes" "$(narrate <<'END'
+log node3 lost a peer
+log node1 out of memory
+event node1 commits entry 3
+event node2 starts an election in term 2
+event node1 starts (pid 11)
+event node1 follows node2 in term 2
+event node2 steps down in term 2
+exit node1 10 exited first
+exit node1 11 exited again
+END
+)" 'node1 commits entry 3
+node1: out of memory
+[cluster] node1 exited first
+node2 starts an election in term 2
+node1 starts (pid 11)
+node1 follows node2 in term 2
+[cluster] node1 exited again
+node2 steps down in term 2
+node3: lost a peer'
+
+run_raftd --events "$work/no/events" "$work/unused"
+like "--events in a missing folder" "$code:$said" "78:raftd: --events $work/no/events: *"
 
 # ---- Up, status, down --------------------------------------------------------
 script=$PWD/cmd/raftd/cluster.sh
 mkdir "$work/bin"
-tools=(awk bash cat mkdir nohup rm sleep sort tail wc)
+tools=(awk bash cat mkdir nohup rm sleep tail wc)
 # Without ps it is tr that reads /proc.
 if ps -wwo args= -p $$ >/dev/null 2>&1; then tools+=(ps); else tools+=(tr); fi
 export COLUMNS=40 # where ps cuts a line if it may

@@ -80,6 +80,16 @@ static const char *reason_of(const struct raft_rule_event *event)
     return event->taken ? reasons[event->rule] : NULL;
 }
 
+const char *log_events_step_down_reason(const struct raft_effects *out)
+{
+    const char *reason = NULL;
+
+    for (size_t i = 0; reason == NULL && i < out->rule_event_count; i++) {
+        reason = reason_of(&out->rule_events[i]);
+    }
+    return reason;
+}
+
 /* Returns the sender of the message that caused a step-down, or RAFT_NO_SERVER
  * if no message caused it. */
 static raft_server_id step_down_sender(const struct raft_input *in,

@@ -67,6 +67,9 @@ void log_events_changes(struct server *server);
  * how often each rule in raft/rules.h is used, and records why the server steps
  * down. At debug level, it also logs every Raft message. */
 struct raft_observer log_events_observer(struct server *server);
+/* Returns why the step that produced `out` made this server a follower, as
+ * static text, or NULL if none of the step's rules does that. */
+const char *log_events_step_down_reason(const struct raft_effects *out);
 /* Logs the state of every part of the server. raftd calls it on SIGUSR1. */
 void log_events_dump(struct server *server);
 

@@ -1,0 +1,65 @@
+# cluster_order.awk - prints each line of `make cluster` that comes before its cause, in
+# a cluster of three. The first file has a line "PID TERM" for each killed server: every
+# election in a term above TERM began after its death. The second file is the narration.
+
+function require(condition, cause) {
+    if (!condition) {
+        print "line " FNR " comes before " cause ": " $0
+    }
+}
+
+NR == FNR { term_at_death[$1] = $2; next }
+
+$1 == "[cluster]" && $3 ~ /^exited/ {
+    require($2 in pid, "the server's start")
+    delete term_at_death[pid[$2]]
+    delete pid[$2]
+}
+
+!/^node[0-9] / { next }
+
+/ starts \(pid / {
+    require(!($1 in pid), "the exit of the previous process")
+    pid[$1] = $4 + 0
+    next
+}
+
+{ require($1 in pid, "the server's start") }
+
+/ starts an election / {
+    for (victim in term_at_death) {
+        require($NF <= term_at_death[victim] + 0, "the exit of process " victim)
+    }
+    is_candidate[$1, $NF] = 1
+}
+
+/ (votes for|denies its vote to) / {
+    require(($(NF - 3), $NF) in is_candidate, "the election")
+}
+/ votes for / { has_vote[$4, $NF] = 1 }
+
+/ becomes leader / {
+    require(($1, $NF) in has_vote, "the deciding vote")
+    leader_of[$NF] = $1
+    is_leader[$1] = 1
+}
+/ (steps down|loads) / { is_leader[$1] = 0 }
+/ follows / { require(leader_of[$NF] == $3, "that leader's victory") }
+
+/ appends entry / {
+    require(is_leader[$1], "the server's victory")
+    last_appended = $4 + 0 > last_appended ? $4 + 0 : last_appended
+}
+
+# A busy leader leaves out appends and commits. The gap in the narration ends when a
+# leader reports both the append and the commit of its last entry.
+/ is busy: / { has_gap = 1; last_appended = 0 }
+
+/ commits entr/ && is_leader[$1] {
+    require(has_gap || $NF <= last_appended, "the append")
+    last_committed = $NF > last_committed ? $NF + 0 : last_committed
+    has_gap = has_gap && $NF != last_appended
+}
+/ commits entr/ && !is_leader[$1] {
+    require(has_gap || $NF <= last_committed, "the leader's commit")
+}

@@ -1,0 +1,72 @@
+#!/usr/bin/env bash
+# SPDX-License-Identifier: MIT
+#
+# cluster_order.sh - `make cluster` tells events in causal order, through ten failovers
+# and a burst of writes. cluster_order.awk has the conditions.
+# shellcheck source-path=SCRIPTDIR source=../lib/e2e.bash
+. "$(dirname "$0")/../lib/e2e.bash"
+
+export RAFTD NODES=3 CLUSTER_DIR=$work/cluster ALSO_BASE=''
+export HTTP_BASE=$((port + 1)) RAFT_BASE=$((port + 11))
+for i in 1 2 3; do
+    http[i]=$host:$((HTTP_BASE + i - 1))
+    pid[i]=running # look_for_leader asks only the nodes that have a pid
+done
+
+end_all() {
+    cmd/raftd/cluster.sh down >/dev/null 2>&1
+    end_child "$narrator"
+}
+
+is_down() { ! is_up "$1"; }
+restart() { cmd/raftd/cluster.sh up >"$work/up" 2>&1; }
+has_reported_exits() { (($(grep -c '^\[cluster\] node. exited' "$work/narration") == $1)); }
+has_pid_file() { [[ -s $CLUSTER_DIR/node$1.pid ]]; }
+
+write_succeeds() { # key
+    look_for_leader || return 1
+    request -L -d "{\"$1\":\"v\"}" "http://${http[leader]}/key"
+    [[ $status == 200 ]]
+}
+
+# Kills the leader. Any election beyond the survivors' present terms begins after its
+# death, so the highest of those terms is recorded for cluster_order.awk.
+kill_leader() {
+    local i term highest=0 victim
+    find_leader || fail "there is no leader"
+    victim=$(<"$CLUSTER_DIR/node$leader.pid")
+    kill -KILL "$victim"
+    wait_until 10 is_down "$leader" || fail "node$leader survives SIGKILL"
+    for i in 1 2 3; do
+        ((i != leader)) || continue
+        term=$(stat_of "$i" term)
+        ((term < highest)) || highest=$term
+    done
+    echo "$victim $highest" >>"$work/kills"
+}
+
+cmd/raftd/cluster.sh run >"$work/narration" 2>&1 &
+narrator=$!
+wait_until 30 has_pid_file 3 || fail "make cluster does not start: $(<"$work/narration")"
+wait_ready 30 || fail "the cluster does not get ready"
+
+for round in {1..10}; do
+    wait_until 30 write_succeeds "round$round" || fail "write $round fails: $status $body"
+    if ((round == 5)); then # more than the servers report one by one
+        curl -s -L -m 120 -X PUT -d v "http://${http[leader]}/v1/kv/burst[1-200]" >/dev/null
+    fi
+    kill_leader
+    # Some servers come back before the election, and some after it.
+    ((round % 2)) || wait_until 30 write_succeeds "two-of-three$round" ||
+        fail "two servers accept no write: $status $body"
+    wait_until 30 restart || fail "make cluster-up: $(<"$work/up")"
+done
+wait_until 30 has_reported_exits 10 || fail "not ten exits in: $(<"$work/narration")"
+cmd/raftd/cluster.sh down >/dev/null
+await_end "$narrator" || fail "make cluster does not end"
+
+same "violations of causal order in $work/narration" \
+    "$(awk -f tests/e2e/slow/cluster_order.awk "$work/kills" "$work/narration")" ''
+like "the first entries" "$(<"$work/narration")" \
+    '*entry 1: a configuration of 3 servers*appends entry *: a no-op*: put round1=v*'
+finish
