@@ -3,110 +3,318 @@
  * blocking_query.c - blocking queries (long polls): reads that wait until a key
  * changes.
  *
- * Never call a kv_*() function while holding blocking_queries_lock. That could
+ * One write may end the wait of thousands of queries. If all their threads
+ * became runnable at once, the event loop would get so little processor time
+ * that the followers would start an election. So the event loop only moves the
+ * queries from the waiting list to the ready list. A few of them at a time get
+ * a turn: their threads are signalled, and each passes its turn on to the next.
+ *
+ * The queries also share their read barriers, or the event loop would wake them
+ * all together a moment later. A query gets a numbered ticket when it becomes
+ * ready. A barrier vouches for every ticket that was issued before it began.
+ *
+ * Never call a kv_*() function while holding the lock of the lists. That could
  * deadlock, because on_change() takes this lock while the key-value map's lock
  * is held. */
 #include "http/blocking_query.h"
 
+#include "http/forward.h"
+#include "http/response.h"
+#include "http/watchdog.h"
 #include "net/replica/threads.h"
+#include "raft/base/numbers.h"
+
+/* Why a query stopped sleeping. */
+enum reason {
+    NOTIFIED, /* its keys may have changed */
+    FINISHED, /* they have changed, its time is up, or its thread is needed */
+    CUT_OFF
+};
 
 struct blocking_query {
-    struct http *http;
+    struct blocking_queries *all;
+    const struct blocking_read *read;
     struct kv_watch watch;
-    /* The remaining fields are guarded by http->blocking_queries_lock. */
-    /* The next newer query in the list. */
-    struct blocking_query *next;
-    /* The address of the pointer to this query in the list. It is used to
-     * unlink the query, and is NULL afterwards. */
-    struct blocking_query **link;
+    /* While the query is in a list, all->lock guards the remaining fields. */
+    struct blocking_query_list *list; /* waiting, ready or NULL */
+    struct blocking_query *previous, *next;
+    enum reason reason;
+    uint64_t ticket;
+    bool has_turn;
     pthread_cond_t woken;
 };
 
-static void enqueue(struct blocking_query *query)
-{
-    struct http *http = query->http;
+/* ---- Lists and turns (the caller holds the lock) ------------------------- */
 
-    (void)pthread_mutex_lock(&http->blocking_queries_lock);
-    query->link = http->blocking_queries_tail;
-    *query->link = query;
-    http->blocking_queries_tail = &query->next;
-    http->blocking_query_count++;
-    (void)pthread_mutex_unlock(&http->blocking_queries_lock);
+static void append(struct blocking_query_list *list,
+                   struct blocking_query *query)
+{
+    query->list = list;
+    query->previous = list->last;
+    query->next = NULL;
+    *(list->last != NULL ? &list->last->next : &list->first) = query;
+    list->last = query;
+    list->count++;
 }
 
-static void wake_locked(struct blocking_query *query)
+static void take_out(struct blocking_query *query)
 {
-    struct http *http = query->http;
+    struct blocking_query_list *list = query->list;
 
-    if (query->link != NULL) {
-        *query->link = query->next;
-        *(query->next != NULL ? &query->next->link
-                              : &http->blocking_queries_tail) = query->link;
-        query->link = NULL;
-        http->blocking_query_count--;
+    *(query->previous != NULL ? &query->previous->next : &list->first) =
+        query->next;
+    *(query->next != NULL ? &query->next->previous : &list->last) =
+        query->previous;
+    list->count--;
+    query->list = NULL;
+}
+
+static void give_turns(struct blocking_queries *all)
+{
+    while (all->ready.first != NULL && all->turns < BLOCKING_QUERY_MAX_TURNS) {
+        struct blocking_query *query = all->ready.first;
+
+        take_out(query);
+        query->has_turn = true;
+        all->turns++;
         (void)pthread_cond_signal(&query->woken);
     }
 }
+
+static void end_turn(struct blocking_query *query)
+{
+    if (query->has_turn) {
+        query->has_turn = false;
+        query->all->turns--;
+        give_turns(query->all);
+    }
+}
+
+static void make_ready(struct blocking_query *query, enum reason reason)
+{
+    struct blocking_queries *all = query->all;
+
+    if (query->list == &all->waiting) {
+        take_out(query);
+        query->reason = reason;
+        query->ticket = ++all->last_ticket;
+        append(&all->ready, query);
+        give_turns(all);
+    }
+}
+
+/* ---- A server that is cut off from its cluster --------------------------- */
+
+void blocking_query_on_status(struct http *http,
+                              const struct server_status *view)
+{
+    /* Hearing from a leader is not enough. A follower whose replies get lost,
+     * or whose disk hangs, receives heartbeats but applies nothing. */
+    const bool keeps_up = view->raft.last_applied >= view->leader_commit ||
+                          view->raft.last_applied != http->raft_headers.applied;
+    const uint64_t in_touch_ns = atomic_load(&http->in_touch_ns);
+
+    if (in_touch_ns == 0) {
+        /* Give a server that has just started time to find its leader. */
+        atomic_store(&http->in_touch_ns, view->updated_ns);
+    } else if (keeps_up && view->last_contact_ms <
+                               (view->updated_ns - in_touch_ns) / NS_PER_MS) {
+        atomic_store(&http->in_touch_ns,
+                     view->updated_ns - view->last_contact_ms * NS_PER_MS);
+    }
+}
+
+bool blocking_query_is_cut_off(const struct http *http, uint64_t now_ns)
+{
+    enum { MIN_MS = 3000, ELECTION_TIMEOUTS = 10 };
+    const uint64_t elections_ms =
+        (uint64_t)ELECTION_TIMEOUTS * http->settings.election_timeout_ms;
+    const uint64_t limit_ms = elections_ms > MIN_MS ? elections_ms : MIN_MS;
+    const uint64_t in_touch_ns = atomic_load(&http->in_touch_ns);
+
+    return in_touch_ns != 0 && now_ns >= in_touch_ns + limit_ms * NS_PER_MS;
+}
+
+void blocking_query_fail_if_cut_off(struct http *http)
+{
+    struct blocking_queries *all = &http->blocking_queries;
+
+    if (!blocking_query_is_cut_off(http, net_clock_ns())) {
+        return;
+    }
+    (void)pthread_mutex_lock(&all->lock);
+    for (struct blocking_query *query = all->waiting.first, *next;
+         query != NULL; query = next) {
+        next = query->next;
+        if (query->read->level != READ_LEVEL_STALE) {
+            make_ready(query, CUT_OFF);
+        }
+    }
+    (void)pthread_mutex_unlock(&all->lock);
+}
+
+static bool must_fail(const struct http *http, enum read_level level)
+{
+    return level != READ_LEVEL_STALE &&
+           blocking_query_is_cut_off(http, net_clock_ns());
+}
+
+static int respond_cut_off(struct http_request *request)
+{
+    return respond_error(request, 503,
+                         "no leader: this server has lost touch with the "
+                         "cluster, so it cannot tell whether the keys have "
+                         "changed; ask another server");
+}
+
+/* ---- Waiting ------------------------------------------------------------- */
 
 static void on_change(void *self)
 {
     struct blocking_query *query = self;
 
-    (void)pthread_mutex_lock(&query->http->blocking_queries_lock);
-    wake_locked(query);
-    (void)pthread_mutex_unlock(&query->http->blocking_queries_lock);
+    (void)pthread_mutex_lock(&query->all->lock);
+    make_ready(query, NOTIFIED);
+    (void)pthread_mutex_unlock(&query->all->lock);
 }
 
-static void sleep_until_woken(struct blocking_query *query, uint64_t until_ns)
+static void start_waiting(struct blocking_query *query)
 {
-    struct http *http = query->http;
-
-    (void)pthread_mutex_lock(&http->blocking_queries_lock);
-    while (query->link != NULL && atomic_load(&http->serving) &&
-           thread_wait_until(&query->woken, &http->blocking_queries_lock,
-                             until_ns)) {
-    }
-    wake_locked(query);
-    (void)pthread_mutex_unlock(&http->blocking_queries_lock);
+    (void)pthread_mutex_lock(&query->all->lock);
+    end_turn(query);
+    append(&query->all->waiting, query);
+    (void)pthread_mutex_unlock(&query->all->lock);
 }
 
-void blocking_query_wait(struct http *http, const struct kv_range *range,
-                         raft_index after, uint64_t until_ns)
+/* Sleeps until the query gets a turn, `until_ns` has passed, or the server
+ * stops. Afterwards the query is in no list. */
+static void sleep_until_turn(struct http *http, struct blocking_query *query,
+                             uint64_t until_ns)
 {
-    struct blocking_query query = {.http = http,
-                                   .watch = {.range = *range,
-                                             .after = after,
-                                             .changed = on_change,
-                                             .self = &query}};
-
-    if (thread_condition_init(&query.woken) != 0) {
-        /* The condition variable could not be created, so return without
-         * waiting. An early return is harmless, because the client simply
-         * repeats its query. */
-        return;
+    (void)pthread_mutex_lock(&query->all->lock);
+    while (!query->has_turn && atomic_load(&http->serving) &&
+           thread_wait_until(&query->woken, &query->all->lock, until_ns)) {
     }
-    enqueue(&query);
-    blocking_query_free_workers(http);
-    kv_watch_begin(http->kv, &query.watch);
-    /* Register for change notifications first, and only then check whether the
-     * keys have already changed. In the other order, a change between the two
-     * steps would be missed. */
-    const bool has_changed = kv_read(http->kv, range, NULL, NULL) > after;
+    if (!query->has_turn) {
+        take_out(query);
+        query->reason = FINISHED;
+    }
+    (void)pthread_mutex_unlock(&query->all->lock);
+}
 
-    sleep_until_woken(&query, has_changed ? 0 : until_ns);
-    kv_watch_end(http->kv, &query.watch);
+static void await_change(struct http *http, struct blocking_query *query)
+{
+    const struct kv_range *range = query->read->range;
+    const raft_index after = query->read->after;
+    const uint64_t until_ns = net_clock_ns() + query->read->wait_ns;
+
+    while (query->reason == NOTIFIED &&
+           !kv_changed_since(http->kv, range, after)) {
+        start_waiting(query);
+        blocking_query_free_workers(http);
+        kv_watch_begin(http->kv, &query->watch);
+        /* The watch does not report a change that happened just before it
+         * began, so check once more. */
+        sleep_until_turn(http, query,
+                         kv_changed_since(http->kv, range, after) ? 0
+                                                                  : until_ns);
+        kv_watch_end(http->kv, &query->watch);
+    }
+}
+
+/* Runs the read barrier, unless another query's has vouched for
+ * this one. The first queries to attempt a barrier keep their turns meanwhile,
+ * so that the others sleep until the result is known. */
+static int share_read_barrier(struct http_request *request,
+                              struct blocking_query *query)
+{
+    struct blocking_queries *all = query->all;
+    uint64_t *const attempted = &all->attempted[query->read->level];
+    uint64_t *const confirmed = &all->confirmed[query->read->level];
+
+    (void)pthread_mutex_lock(&all->lock);
+    const uint64_t last_ticket = all->last_ticket;
+    const bool is_confirmed = query->has_turn && query->ticket <= *confirmed;
+
+    if (query->ticket <= *attempted) {
+        end_turn(query);
+    }
+    (void)pthread_mutex_unlock(&all->lock);
+    if (is_confirmed) {
+        return 0;
+    }
+    const int status = query->read->barrier(request, query->read->level);
+
+    (void)pthread_mutex_lock(&all->lock);
+    *attempted = raft_max(*attempted, last_ticket);
+    if (status == 0) {
+        *confirmed = raft_max(*confirmed, last_ticket);
+    }
+    end_turn(query);
+    (void)pthread_mutex_unlock(&all->lock);
+    return status;
+}
+
+/* Returns true if the client's log index is ahead of what this server has
+ * applied. Waits briefly for that entry first, because it may be on its way
+ * from the leader. */
+static bool is_ahead(const struct http_request *request, raft_index index)
+{
+    struct kv_stats stats;
+
+    kv_stats(request->http->kv, &stats);
+    if (index > stats.applied_index) {
+        forward_await_applied(request, index);
+        kv_stats(request->http->kv, &stats);
+    }
+    return index > stats.applied_index;
+}
+
+int blocking_query_wait(struct http_request *request,
+                        const struct blocking_read *read)
+{
+    struct http *http = request->http;
+    const enum read_level level = read->level;
+    struct blocking_query query = {
+        .all = &http->blocking_queries,
+        .read = read,
+        .watch = {.range = *read->range, .changed = on_change, .self = &query},
+        .reason = NOTIFIED};
+
+    if (must_fail(http, level)) {
+        return respond_cut_off(request);
+    }
+    /* Without a condition variable, return early. That is harmless, because the
+     * client simply repeats its query. */
+    if ((level != READ_LEVEL_STALE && is_ahead(request, read->after)) ||
+        thread_condition_init(&query.woken) != 0) {
+        return read->barrier(request, level);
+    }
+    watchdog_set_write_deadline(mg_get_thread_pointer(request->connection), 0);
+    await_change(http, &query);
+    request_extend_deadline(request, 1);
     (void)pthread_cond_destroy(&query.woken);
+    if (query.reason != CUT_OFF && !must_fail(http, level)) {
+        return share_read_barrier(request, &query);
+    }
+    (void)pthread_mutex_lock(&query.all->lock);
+    end_turn(&query);
+    (void)pthread_mutex_unlock(&query.all->lock);
+    return respond_cut_off(request);
 }
+
+/* ---- Freeing workers ----------------------------------------------------- */
 
 size_t blocking_query_wake_oldest(struct http *http, size_t count)
 {
+    struct blocking_queries *all = &http->blocking_queries;
     size_t woken = 0;
 
-    (void)pthread_mutex_lock(&http->blocking_queries_lock);
-    for (; http->blocking_queries != NULL && woken < count; woken++) {
-        wake_locked(http->blocking_queries);
+    (void)pthread_mutex_lock(&all->lock);
+    for (; all->waiting.first != NULL && woken < count; woken++) {
+        make_ready(all->waiting.first, FINISHED);
     }
-    (void)pthread_mutex_unlock(&http->blocking_queries_lock);
+    (void)pthread_mutex_unlock(&all->lock);
     return woken;
 }
 

@@ -12,11 +12,44 @@
 
 #include "http/internal.h"
 
-/* Blocks the calling thread until a key in `range` changes after the log index
- * `after`. The wait also ends at the time `until_ns`, at shutdown, or when
- * other clients need the thread. */
-void blocking_query_wait(struct http *http, const struct kv_range *range,
-                         raft_index after, uint64_t until_ns);
+/* How many queries are woken at a time. */
+enum { BLOCKING_QUERY_MAX_TURNS = 4 };
+
+struct blocking_read {
+    const struct kv_range *range;
+    raft_index after; /* the log index that the client has seen */
+    uint64_t wait_ns;
+    enum read_level level;
+    /* Waits until the map may be read at `level`, and returns 0. Otherwise
+     * sends a response and returns its status. */
+    int (*barrier)(struct http_request *request, enum read_level level);
+};
+
+/* Blocks the request's worker until a key in the range changes after the
+ * client's index. The wait also ends after `wait_ns`, at shutdown, or when
+ * other clients need the thread. Returns 0 once the map may be read, or the
+ * status of a response that it has sent.
+ *
+ * Unless the level is stale, two more rules apply. The query fails if this
+ * server is cut off. And it does not wait if the client's index is beyond this
+ * server's, because the client has probably seen data that no longer exists. */
+int blocking_query_wait(struct http_request *request,
+                        const struct blocking_read *read);
+
+/* Notes whether the server is keeping up with a leader. Runs on the event loop,
+ * before `view` is copied to http->raft_headers. */
+void blocking_query_on_status(struct http *http,
+                              const struct server_status *view);
+
+/* Returns true if this server has not kept up with a leader for 3 seconds or
+ * ten election timeouts, whichever is longer. Keys may then be changing without
+ * its knowledge. Any thread may call this. */
+bool blocking_query_is_cut_off(const struct http *http, uint64_t now_ns);
+
+/* If this server is cut off, makes the waiting queries fail, except for stale
+ * reads. The watchdog thread calls this, so that it also works while the event
+ * loop hangs. */
+void blocking_query_fail_if_cut_off(struct http *http);
 
 /* Ends the wait of up to `count` blocking queries (reads that wait for a key to
  * change), oldest first. Returns how many it woke. Any thread may call this. */

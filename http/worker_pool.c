@@ -8,6 +8,7 @@
 #include <time.h>
 
 #include "http/internal.h"
+#include "http/watchdog.h"
 
 bool http_workers_are_scarce(const struct http *http)
 {
@@ -26,6 +27,17 @@ bool http_sleep_before_retry(const struct http *http, uint64_t until_ns)
     }
     (void)nanosleep(&pause, NULL);
     return true;
+}
+
+void request_extend_deadline(struct http_request *request, uint32_t factor)
+{
+    const uint64_t timeout_ns =
+        request->http->settings.request_timeout_ms * NS_PER_MS;
+    struct watchdog_slot *slot = mg_get_thread_pointer(request->connection);
+
+    request->deadline_ns = net_clock_ns() + factor * timeout_ns;
+    watchdog_set_read_deadline(slot, 0);
+    watchdog_set_write_deadline(slot, request->deadline_ns + timeout_ns);
 }
 
 void http_warn_rate_limited(const struct http *http,

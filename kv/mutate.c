@@ -113,6 +113,7 @@ void kv_mutate_remove_keys(struct kv *kv, const struct kv_range *range)
         return;
     }
     kv->stats.deleted_index = kv->stats.applied_index;
+    kv_deletions_add(&kv->deletions, range, kv->stats.applied_index);
     if (!range->is_prefix) {
         kv_mutate_unlock(kv, pair->session, range);
     } else if (held_count > 0) {

@@ -4,8 +4,12 @@
  *
  * Watches are kept in two hash tables, one for keys and one for prefixes. A
  * write looks up its key in the first table, and each prefix of its key in the
- * second. Unrelated watches therefore do not slow down a write. Deleting a
- * whole prefix, however, examines every watch. */
+ * second. Deleting a whole prefix examines every bucket.
+ *
+ * This code runs on the event loop, so its cost must not be the number of
+ * watches times the number of keys written. Two rules see to that. Watches of
+ * the same range form a group, and a write examines only the group's first
+ * watch. And a watch leaves its table as soon as it has been notified. */
 #include <string.h>
 
 #include "kv/internal.h"
@@ -41,38 +45,76 @@ static struct kv_watch_table *table_for(struct kv *kv,
     return is_prefix(&watch->range) ? &kv->prefix_watches : &kv->key_watches;
 }
 
-void kv_watch_begin(struct kv *kv, struct kv_watch *watch)
+static void push(struct kv_watch **list, struct kv_watch *watch)
 {
-    struct kv_watch_table *const table = table_for(kv, watch);
-    struct kv_watch **const head =
-        &table->buckets[hash_of(&watch->range) % KV_WATCH_BUCKETS];
-
-    kv_lock(kv);
-    watch->next = *head;
-    watch->link = head;
+    watch->next = *list;
+    watch->link = list;
     if (watch->next != NULL) {
         watch->next->link = &watch->next;
     }
-    *head = watch;
+    *list = watch;
+}
+
+static void take_out(struct kv_watch *watch)
+{
+    *watch->link = watch->next;
+    if (watch->next != NULL) {
+        watch->next->link = watch->link;
+    }
+    watch->link = NULL;
+}
+
+static bool is_same(const struct kv_range *a, const struct kv_range *b)
+{
+    return a->key_bytes == b->key_bytes && kv_is_within(a, b);
+}
+
+void kv_watch_begin(struct kv *kv, struct kv_watch *watch)
+{
+    struct kv_watch_table *const table = table_for(kv, watch);
+    struct kv_watch **const bucket =
+        &table->buckets[hash_of(&watch->range) % KV_WATCH_BUCKETS];
+
+    kv_lock(kv);
+    struct kv_watch *first = *bucket;
+
+    while (first != NULL && !is_same(&first->range, &watch->range)) {
+        first = first->next;
+    }
+    watch->others = NULL;
+    push(first != NULL ? &first->others : bucket, watch);
     table->count++;
     kv_unlock(kv);
+}
+
+/* Removes a watch from its table. If it is the first of a group, the next one
+ * takes its place in the bucket. */
+static void remove_watch(struct kv *kv, struct kv_watch *watch)
+{
+    struct kv_watch *const successor = watch->others;
+
+    if (successor != NULL) {
+        take_out(successor);
+        successor->others = watch->others;
+        if (successor->others != NULL) {
+            successor->others->link = &successor->others;
+        }
+        push(&watch->next, successor);
+    }
+    take_out(watch);
+    table_for(kv, watch)->count--;
 }
 
 void kv_watch_end(struct kv *kv, struct kv_watch *watch)
 {
     kv_lock(kv);
-    *watch->link = watch->next;
-    if (watch->next != NULL) {
-        watch->next->link = watch->link;
+    if (watch->link != NULL) {
+        remove_watch(kv, watch);
     }
-    table_for(kv, watch)->count--;
     kv_unlock(kv);
 }
 
-/* Returns true if every key in `range` is also in `outer`. Each of the two is a
- * single key or a key prefix. */
-static bool is_within(const struct kv_range *range,
-                      const struct kv_range *outer)
+bool kv_is_within(const struct kv_range *range, const struct kv_range *outer)
 {
     /* An empty prefix covers all client keys, but not the internal keys that
      * store session data. */
@@ -93,38 +135,45 @@ static bool is_within(const struct kv_range *range,
 static bool affects(const struct kv *kv, const struct kv_range *range,
                     const struct kv_watch *watch)
 {
-    if (kv->stats.applied_index <= watch->after) {
-        return false;
-    }
-    if (is_within(range, &watch->range)) {
+    if (kv_is_within(range, &watch->range)) {
         return true;
     }
     /* The remaining case is the deletion of a prefix, such as "a/", that
      * contains a narrower watch, such as "a/b". Notify that watch only if one
      * of its keys exists. */
-    return is_within(&watch->range, range) &&
+    return kv_is_within(&watch->range, range) &&
            kv_first(kv->root, kv_span_of(kv->root, &watch->range)) != NULL;
+}
+
+static void notify(struct kv *kv, struct kv_watch *watch)
+{
+    remove_watch(kv, watch);
+    watch->changed(watch->self);
 }
 
 /* Notifies watches in one bucket of the hash table: those affected by a change
  * to `range`, or all of them if `range` is NULL. */
-static void notify_bucket(const struct kv *kv,
-                          const struct kv_watch_table *table, uint32_t hash,
-                          const struct kv_range *range)
+static void notify_bucket(struct kv *kv, const struct kv_watch_table *table,
+                          uint32_t hash, const struct kv_range *range)
 {
-    const struct kv_watch *watch = table->buckets[hash % KV_WATCH_BUCKETS];
+    struct kv_watch *next = table->buckets[hash % KV_WATCH_BUCKETS];
 
-    for (; watch != NULL; watch = watch->next) {
-        if (range == NULL || affects(kv, range, watch)) {
-            watch->changed(watch->self);
+    while (next != NULL) {
+        struct kv_watch *const first = next;
+
+        next = first->next;
+        if (range == NULL || affects(kv, range, first)) {
+            while (first->others != NULL) {
+                notify(kv, first->others);
+            }
+            notify(kv, first);
         }
     }
 }
 
 /* Goes through a whole hash table of watches, and notifies those affected by a
  * change to `range`. Notifies all of them if `range` is NULL. */
-static void notify_table(const struct kv *kv,
-                         const struct kv_watch_table *table,
+static void notify_table(struct kv *kv, const struct kv_watch_table *table,
                          const struct kv_range *range)
 {
     for (uint32_t i = 0; i < KV_WATCH_BUCKETS && table->count > 0; i++) {
@@ -132,13 +181,13 @@ static void notify_table(const struct kv *kv,
     }
 }
 
-void kv_notify_all_watchers(const struct kv *kv)
+void kv_notify_all_watchers(struct kv *kv)
 {
     notify_table(kv, &kv->key_watches, NULL);
     notify_table(kv, &kv->prefix_watches, NULL);
 }
 
-void kv_notify_watchers(const struct kv *kv, const struct kv_range *range)
+void kv_notify_watchers(struct kv *kv, const struct kv_range *range)
 {
     if (is_prefix(range)) {
         notify_table(kv, &kv->key_watches, range);

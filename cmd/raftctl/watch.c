@@ -12,9 +12,9 @@
 #include "http/base64.h"
 #include "http/json/json.h"
 
-/* The longest time that a read waits on the server for a change. The time is
- * short because a server that is cut off from the cluster reports no error
- * until the wait ends. Only then can raftctl switch to another server. */
+/* The longest time that a read waits on the server for a change. A server that
+ * is cut off from the cluster fails the read, and raftctl then tries the next
+ * one. The time is short because older servers do so only when it is up. */
 enum { WAIT_SECONDS = 5 };
 
 /* ---- Output -------------------------------------------------------------- */

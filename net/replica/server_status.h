@@ -59,6 +59,8 @@ struct server_status {
     /* Milliseconds since this server last heard from a leader: 0 on the leader
      * itself, and UINT64_MAX if it never has. */
     uint64_t last_contact_ms;
+    /* The commit index in the latest AppendEntries from a leader, or 0. */
+    raft_index leader_commit;
     /* The time of the last status update, on the net_clock_ns() clock. An old
      * value means that the event loop is stuck; 0 means unknown. */
     uint64_t updated_ns;

@@ -13,7 +13,6 @@
 #include "http/blocking_query.h"
 #include "http/forward.h"
 #include "http/json/json.h"
-#include "http/routes/cluster.h"
 #include "http/routes/consul/consul.h"
 #include "http/routes/read_barrier.h"
 #include "http/routes/routes.h"
@@ -130,44 +129,19 @@ int consul_check_request(struct http_request *request)
 
 /* ---- Blocking queries and consistency levels ----------------------------- */
 
-/* Returns true if the client's log index, `index`, is ahead of what this server
- * has applied. Waits briefly for that entry first, because it may be on its way
- * from the leader. */
-static bool is_ahead(const struct http_request *request, uint64_t index)
-{
-    struct kv_stats stats;
-
-    kv_stats(request->http->kv, &stats);
-    if (index > stats.applied_index) {
-        forward_await_applied(request, index);
-        kv_stats(request->http->kv, &stats);
-    }
-    return index > stats.applied_index;
-}
-
-/* Implements Consul's blocking queries. Given ?index=N, waits until a key in
- * `range` changes after log index N. ?wait limits the waiting time. Returns 0,
- * or the status of the error response that it sent.
- *
- * A forwarded request does not wait, because it has already waited on the
- * follower.
- *
- * There is also no wait if N is beyond this server's applied index. The client
- * has then probably seen data that no longer exists, and should start over. A
- * `stale` read does wait in that case, because this server may simply be
- * lagging. */
-static int await_change(struct http_request *request,
-                        const struct kv_range *range, bool stale)
+/* Parses ?index and ?wait. Leaves *index at 0 if the read is not a blocking
+ * query. Returns 0, or the status of the error response that it sent. */
+static int parse_blocking_query(struct http_request *request, uint64_t *index,
+                                uint64_t *wait_ns)
 {
     enum { DEFAULT_WAIT_S = 300, MAX_WAIT_S = 600 };
-    const uint64_t timeout_ms = request->http->settings.request_timeout_ms;
     struct consul_param seen, wait;
-    uint64_t index = 0, ns = 0;
+    uint64_t ns = 0;
     /* Treat an empty ?index= like a missing one. A polling script has no index
      * yet on its first request, so it sends an empty one. */
     const int status =
         consul_find_param(request, "index", &seen) && seen.bytes > 0
-            ? consul_number_param(request, "index", &index)
+            ? consul_number_param(request, "index", index)
             : 0;
 
     if (status != 0) {
@@ -179,21 +153,33 @@ static int await_change(struct http_request *request,
             request, 400,
             "wait must be a time with its unit, such as 30s or 5m");
     }
-    if (index == 0 || request_was_forwarded(request)) {
-        return 0;
-    }
-    if (!stale && is_ahead(request, index)) {
-        return 0;
-    }
     ns = ns == 0 ? DEFAULT_WAIT_S * NS_PER_S : ns;
     ns = ns < MAX_WAIT_S * NS_PER_S ? ns : MAX_WAIT_S * NS_PER_S;
     /* Add jitter, so that blocking queries do not all time out together. */
-    ns += net_clock_ns() % (ns / 16 + 1);
-    request_extend_deadline(request,
-                            (uint32_t)(ns / NS_PER_MS / timeout_ms + 1));
-    blocking_query_wait(request->http, range, index, net_clock_ns() + ns);
-    request_extend_deadline(request, 1);
+    *wait_ns = ns + net_clock_ns() % (ns / 16 + 1);
     return 0;
+}
+
+/* Stores the level that ?level= selects, if any. Returns false if the parameter
+ * is invalid, which read_barrier_from_query() reports. */
+static bool parse_level(const struct http_request *request,
+                        enum read_level *level)
+{
+    const char *value;
+    size_t bytes;
+
+    if (url_find_parameter(request->query, "level", &value, &bytes) > 1) {
+        return false;
+    }
+    if (bytes == 0) {
+        return true;
+    }
+    *level = url_decoded_equals(value, bytes, "stale") ? READ_LEVEL_STALE
+             : url_decoded_equals(value, bytes, "default")
+                 ? READ_LEVEL_LEASE
+                 : READ_LEVEL_LINEARIZABLE;
+    return *level != READ_LEVEL_LINEARIZABLE ||
+           url_decoded_equals(value, bytes, "consistent");
 }
 
 int consul_blocking_read(struct http_request *request,
@@ -201,19 +187,30 @@ int consul_blocking_read(struct http_request *request,
 {
     const bool stale = consul_find_param(request, "stale", NULL);
     const bool consistent = consul_find_param(request, "consistent", NULL);
+    const enum read_level fallback = stale        ? READ_LEVEL_STALE
+                                     : consistent ? READ_LEVEL_LINEARIZABLE
+                                                  : default_read_level(request);
+    struct blocking_read read = {
+        .range = range, .level = fallback, .barrier = read_barrier};
 
     if (stale && consistent) {
         return respond_error(request, 400, "stale or consistent, not both");
     }
-    const int status = range == NULL ? 0 : await_change(request, range, stale);
+    int status = range == NULL ? 0
+                               : parse_blocking_query(request, &read.after,
+                                                      &read.wait_ns);
 
-    return status != 0
-               ? status
-               : read_barrier_from_query(request, NULL,
-                                         stale ? READ_LEVEL_STALE
-                                         : consistent
-                                             ? READ_LEVEL_LINEARIZABLE
-                                             : default_read_level(request));
+    /* A forwarded request has already waited on the follower. */
+    if (status == 0 && read.after != 0 && !request_was_forwarded(request) &&
+        parse_level(request, &read.level)) {
+        status = blocking_query_wait(request, &read);
+        /* A stale read may still have to wait for the server to catch up. */
+        if (read.level != READ_LEVEL_STALE) {
+            return status;
+        }
+    }
+    return status != 0 ? status
+                       : read_barrier_from_query(request, NULL, fallback);
 }
 
 int consul_respond_bool(struct http_request *request, bool yes, uint64_t index)

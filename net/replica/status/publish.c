@@ -10,19 +10,22 @@
 
 #include "net/replica/server.h"
 
-/* Records the leader's commit index, which a starting server must reach before
- * it reports itself ready. Our own commitIndex will not do, because it covers
- * only entries that we have already received (AE_5). */
+/* Records the leader's commit index. A starting server must reach the first one
+ * that it hears before it reports itself ready. Our own commitIndex will not
+ * do, because it covers only entries that we have already received (AE_5). */
 void status_on_append_entries(struct server *server,
                               const struct raft_message *message)
 {
     struct raft_status status;
 
     raft_node_status(server->node, &status);
-    if (message->term == status.current_term &&
-        message->from == status.leader_id) {
-        server->last_reported.ready_index =
-            message->append_entries.leader_commit;
+    if (message->term != status.current_term ||
+        message->from != status.leader_id) {
+        return;
+    }
+    server->status.leader_commit = message->append_entries.leader_commit;
+    if (server->last_reported.ready_index == 0) {
+        server->last_reported.ready_index = server->status.leader_commit;
     }
 }
 

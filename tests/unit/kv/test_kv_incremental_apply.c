@@ -76,10 +76,8 @@ static void apply_to_both(struct kv *kv, struct kv *other, raft_index index,
     struct raft_effects out = {0};
     struct kv_stats before, seen;
     struct kv_outcome outcome;
-    struct waiter waiter = {.watch = {.range = all,
-                                      .after = index - 1,
-                                      .changed = tell,
-                                      .self = &waiter}};
+    struct waiter waiter = {
+        .watch = {.range = all, .changed = tell, .self = &waiter}};
     int steps = 1;
 
     kv_command_encode(&command, bytes);
@@ -90,7 +88,11 @@ static void apply_to_both(struct kv *kv, struct kv *other, raft_index index,
         kv_stats(kv, &seen);
         assert_memory_equal(&seen, &before, sizeof(before));
         assert_true(kv_read(kv, &all, NULL, NULL) < index);
-        waiter.told = 0; /* it has looked, and found nothing new */
+        /* The waiter finds nothing new, and begins its watch again. */
+        assert_false(kv_changed_since(kv, &all, index - 1));
+        kv_watch_end(kv, &waiter.watch);
+        waiter.told = 0;
+        kv_watch_begin(kv, &waiter.watch);
     }
     assert_in_range(steps, 3, 10);
     assert_int_not_equal(waiter.told, 0);

@@ -65,6 +65,13 @@ static void change(struct kv_fixture *fixture)
     kv_fixture_apply(fixture->kv, ++fixture->index, &op, 1);
 }
 
+static void rearm(struct kv_fixture *fixture, struct client *client)
+{
+    kv_watch_end(fixture->kv, &client->watch);
+    client->told = 0;
+    kv_watch_begin(fixture->kv, &client->watch);
+}
+
 static void look(struct kv_fixture *fixture, struct client *client)
 {
     uint64_t contents = 1;
@@ -74,11 +81,14 @@ static void look(struct kv_fixture *fixture, struct client *client)
 
     assert_true(index >= client->index && index <= fixture->index);
     assert_true(!changed || index > client->index || client->index == 0);
-    assert_int_equal(client->told > 0, changed); /* and not for nothing */
+    assert_int_equal(client->told, changed); /* and not for nothing */
+    assert_true(
+        !changed || client->index == 0 ||
+        kv_changed_since(fixture->kv, &client->watch.range, client->index));
+    assert_false(kv_changed_since(fixture->kv, &client->watch.range, index));
     client->index = index;
     client->contents = contents;
-    client->told = 0;
-    client->watch.after = index;
+    rearm(fixture, client);
 }
 
 KV_TEST(no_change_is_missed_and_nobody_is_told_for_nothing, fixture)
@@ -91,8 +101,8 @@ KV_TEST(no_change_is_missed_and_nobody_is_told_for_nothing, fixture)
         clients[i].watch.self = &clients[i];
         clients[i].watch.changed = tell;
         clients[i].told = 1;
-        look(fixture, &clients[i]);
         kv_watch_begin(fixture->kv, &clients[i].watch);
+        look(fixture, &clients[i]);
     }
     for (int step = 0; step < 5000; step++) {
         change(fixture);
@@ -129,6 +139,7 @@ KV_TEST(a_deletion_before_a_snapshot_is_not_missed, fixture)
         fixture->kv = kv_fixture_restored(&bytes);
         kv_fixture_free(&bytes);
         assert_true(kv_read(fixture->kv, &a, NULL, NULL) > seen);
+        assert_true(kv_changed_since(fixture->kv, &a, seen));
         op.type = KV_SET;
     }
 }
@@ -168,7 +179,9 @@ KV_TEST(a_write_notifies_only_its_own_of_many_watches, fixture)
             const bool matches = own % 2 == 1 || i % 2 == 0;
 
             assert_int_equal(clients[own].told > 0, is_active && matches);
-            clients[own].told = 0;
+            if (is_active) {
+                rearm(fixture, &clients[own]);
+            }
         }
     }
     for (unsigned i = 0; i < COUNT; i++) {
