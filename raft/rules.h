@@ -83,6 +83,7 @@ enum raft_rule_kind {
   X(CL_4,  "Sec8:CL.4",  GUARD, "A read waits until a majority acknowledges heartbeats sent after the read arrived (ReadIndex).") \
   X(CL_5,  "Sec8:CL.5",  GUARD, "A read waits until an entry from the leader's own term is committed.") \
   X(LE_1,  "D3.8:LE.1",  ACT,   "If a follower's disk loses acknowledged entries, the leader sets its match_index to 0. (Not in the paper.)") \
+  X(VF_1,  "D3.8:VF.1",  GUARD, "A server that lost entries in term T votes only for logs that end in a later term. (Not in the paper.)") \
   X(TR_1,  "D3.10:TR.1", ACT,   "To transfer leadership, the leader stops writes, brings its successor up to date, and sends it TimeoutNow.") \
   X(TR_2,  "D3.10:TR.2", ACT,   "A server that receives TimeoutNow starts an election without waiting for its timer.") \
   X(TR_3,  "D3.10:TR.3", ACT,   "A leadership transfer that takes longer than an election timeout is aborted.") \

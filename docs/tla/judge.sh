@@ -39,9 +39,9 @@ for story; do
         -config RaftTrace.cfg Seen.tla >said 2>&1) && code=0 || code=$?
     verdict=$(sed -n 's/^"\(.*\)"$/\1/p' "$work/said")
     case $code:$verdict:$story in
-    0:ACCEPTED*/disk-lost-*.raft) give_up "TLC accepted $story, but should reject it because a disk loses synced data" ;;
+    0:ACCEPTED*/disk-lost-*.raft | 0:ACCEPTED*/*-damaged.raft) give_up "TLC accepted $story, but should reject it because a disk loses synced data" ;;
     0:ACCEPTED*) explained=$((explained + 1)) ;;
-    *:REJECTED*/disk-lost-*.raft) lying=$((lying + 1)) ;;
+    *:REJECTED*/disk-lost-*.raft | *:REJECTED*/*-damaged.raft) lying=$((lying + 1)) ;;
     *:REJECTED*) refused=$((refused + 1)) ;;
     *) give_up "TLC gave no verdict for $story: $(grep -A8 -i -m1 error "$work/said" || tail "$work/said")" ;;
     esac

@@ -159,7 +159,7 @@ static bool on_majority(const struct checker *checker,
 
         if (in_new ? member->in_new : member->in_old) {
             voter_count++;
-            if (disk != NULL && sim_disk_has(disk, index, term)) {
+            if (disk != NULL && sim_disk_protects(disk, index, term)) {
                 holder_count++;
             }
         }

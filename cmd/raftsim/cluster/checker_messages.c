@@ -183,7 +183,7 @@ void checker_see_match(struct checker *checker,
     if (disk == NULL || disk->current_term > term) {
         return;
     }
-    if (match_term == 0 || !sim_disk_has(disk, match, match_term)) {
+    if (match_term == 0 || !sim_disk_protects(disk, match, match_term)) {
         checker_fail(checker, "Fig2:LDR.3a",
                      "S%llu counts S%llu as having stored entry %llu, but the "
                      "entry is not on that server's disk",

@@ -57,6 +57,9 @@ struct sim_disk {
     raft_term current_term;
     raft_server_id voted_for;
     raft_index log_base; /* index just before log[0]; initially 0 */
+    /* The term in which damage destroyed the log. It is 0 again once the disk
+     * holds an entry of a later term. */
+    raft_term vote_floor;
     /* log[0] is the entry at index log_base + 1. The disk owns the entries and
      * their payloads. */
     struct raft_entry *log;
@@ -109,6 +112,9 @@ struct sim_torn_write {
     /* How many durable entries vanish from the end of the log when the server
      * crashes. This simulates a faulty disk. */
     size_t lost;
+    /* If true, the server finds its log damaged when it restarts. Like a real
+     * server, it then gives up its log and snapshot, and sets a vote floor. */
+    bool is_damaged;
 };
 
 /* Frees the disk's contents and zeroes the struct, which makes it an empty
@@ -152,6 +158,11 @@ const struct raft_entry *sim_disk_entry(const struct sim_disk *disk,
  * the durable snapshot covers the index. */
 bool sim_disk_has(const struct sim_disk *disk, raft_index index,
                   raft_term term);
+
+/* Like sim_disk_has(), but also returns true if the vote floor protects the
+ * entry in place of a copy that damage has destroyed. */
+bool sim_disk_protects(const struct sim_disk *disk, raft_index index,
+                       raft_term term);
 
 /* ---- Snapshots ----------------------------------------------------------- */
 

@@ -158,6 +158,9 @@ static void print_own_event(const struct trace *trace,
     case EXECUTOR_CRASH:
         print_crash(trace, server_index, event);
         break;
+    case EXECUTOR_DAMAGE:
+        fprintf(trace->out, "crash    S%zu damaged", server_index + 1);
+        break;
     case EXECUTOR_RESTART:
         fprintf(trace->out, "restart  S%zu", server_index + 1);
         break;

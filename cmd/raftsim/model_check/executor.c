@@ -360,6 +360,7 @@ static void run_event(void *argument)
         persist(executor, 1);
         break;
     case EXECUTOR_CRASH:
+    case EXECUTOR_DAMAGE:
         crash(executor, &event->torn);
         break;
     case EXECUTOR_RESTART:

@@ -23,7 +23,8 @@ enum executor_event_type {
     EXECUTOR_CHANGE,   /* a membership change is requested */
     EXECUTOR_SNAPSHOT, /* the server takes a snapshot */
     /* A snapshot that the server took or received becomes durable. */
-    EXECUTOR_PUBLISH
+    EXECUTOR_PUBLISH,
+    EXECUTOR_DAMAGE /* a crash that destroys the log and the snapshot */
 };
 
 struct executor_event {

@@ -30,6 +30,7 @@ struct explore_model {
     uint8_t terms;   /* the highest term that an election may reach */
     uint8_t entries; /* maximum number of client writes */
     uint8_t crashes; /* maximum number of crashes; servers may restart */
+    uint8_t damages; /* how many of the crashes may destroy a log */
     uint8_t duplicates;
     /* The maximum number of times that a leader's heartbeat timer may fire. */
     uint8_t heartbeats;

@@ -46,6 +46,9 @@ void explore_print_bounds(const struct explore_model *model, FILE *out)
             model->two_chunks ? ",in-pieces" : "",
             model->disk_events ? "by-event" : "at-once");
     print_members(model, out);
+    if (model->damages > 0) {
+        fprintf(out, " damages=%u", model->damages);
+    }
     fputs(" batch=", out);
     if (model->options.max_batch_entries == 0) {
         fputs("none", out);

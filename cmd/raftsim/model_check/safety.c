@@ -70,7 +70,11 @@ static bool is_on_disk(const struct state_tables *tables, uint32_t server,
     struct explore_log disk;
 
     state_tables_log(tables, tables->servers[server].disk_log, &disk);
-    return i < disk.count && same_entry(&disk, log, i);
+    /* A leader may count a copy that damage has destroyed in the meantime. The
+     * vote floor then stands in for the copy, which the check of Leader
+     * Completeness verifies. */
+    return (i < disk.count && same_entry(&disk, log, i)) ||
+           log->terms[i] <= tables->servers[server].vote_floor;
 }
 
 /* Returns true if the entry is on the disks of a majority of the voters. It

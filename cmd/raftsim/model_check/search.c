@@ -65,8 +65,8 @@ static uint64_t key_of(const struct explore_search *search,
         1 + ((uint64_t)state->entries | (uint64_t)state->crashes << 8 |
              (uint64_t)state->duplicates << 16 |
              (uint64_t)state->heartbeats << 24 | (uint64_t)state->reads << 32 |
-             (uint64_t)state->changes << 40 |
-             (uint64_t)state->snapshots << 48));
+             (uint64_t)state->changes << 40 | (uint64_t)state->snapshots << 48 |
+             (uint64_t)state->damages << 56));
     uint64_t key = 0;
 
     /* Hash the state under each renaming of the servers, and add up the hashes.

@@ -34,7 +34,7 @@ struct explore_state {
     uint8_t reads;
     uint8_t changes;
     uint8_t snapshots;
-    uint8_t unused; /* explicit padding; always 0 */
+    uint8_t damages;
     /* The index of the state from which the search reached this one. */
     uint32_t parent;
 };

@@ -212,6 +212,7 @@ static void disk_fields(struct image *im, struct sim_disk *disk)
 {
     u64(im, &disk->current_term);
     server_id(im, &disk->voted_for);
+    u64(im, &disk->vote_floor);
     u64(im, &disk->log_base);
 
     const size_t count = bounded(im, disk->log_count, EXPLORE_MAX_LOG);

@@ -117,6 +117,7 @@ static void summarize_disk(struct state_tables *tables,
                            struct explore_server *facts)
 {
     facts->disk_term = (uint8_t)disk->current_term;
+    facts->vote_floor = (uint8_t)disk->vote_floor;
     facts->disk_log = disk_log(tables, disk);
     facts->write_count = (uint8_t)disk->write_count;
     for (size_t i = 0; i < disk->write_count; i++) {
@@ -241,6 +242,10 @@ static struct executor_event event_of(uint32_t event,
     if ((event & 0x80000000u) == 0) {
         return (struct executor_event){.type = EXECUTOR_MESSAGE,
                                        .message = &message->message};
+    }
+    if (event == EXPLORE_EVENT(EXECUTOR_DAMAGE, 0)) {
+        return (struct executor_event){.type = EXECUTOR_DAMAGE,
+                                       .torn.is_damaged = true};
     }
     return (struct executor_event){
         .type = (enum executor_event_type)((event & 0x7fffffffu) >> 16),

@@ -46,7 +46,8 @@ struct explore_server {
     uint16_t committed;
     uint8_t term; /* current term, or the term on disk if the server is down */
     uint8_t disk_term;
-    uint8_t role; /* an enum raft_role, or EXPLORE_DOWN */
+    uint8_t vote_floor; /* as stored on disk */
+    uint8_t role;       /* an enum raft_role, or EXPLORE_DOWN */
     uint8_t write_count;
     /* If the oldest pending disk write appends log entries, this is their
      * count; otherwise 0. A crash can tear that write, so that only some of the

@@ -204,6 +204,26 @@ static bool crash(const struct visit *visit, size_t server_index)
     return true;
 }
 
+/* Generates the successor state in which a crash destroys the server's log. */
+static bool damage(const struct visit *visit, size_t server_index)
+{
+    const struct explore_model *model = visit->search->model;
+    const uint8_t term =
+        visit->search->tables.servers[visit->from->servers[server_index]]
+            .disk_term;
+    struct explore_state next = *visit->from;
+
+    /* The restarted server moves to the next term, which the model must
+     * allow. */
+    if (next.damages >= model->damages || term == 0 || term >= model->terms) {
+        return true;
+    }
+    next.crashes++;
+    next.damages++;
+    return at_server(visit, server_index, EXPLORE_EVENT(EXECUTOR_DAMAGE, 0),
+                     &next);
+}
+
 static bool leader_events(const struct visit *visit, size_t server_index)
 {
     const struct explore_model *model = visit->search->model;
@@ -242,7 +262,8 @@ static bool storage_events(const struct visit *visit, size_t server_index)
         !snapshot(visit, server_index)) {
         return false;
     }
-    return from->crashes >= model->crashes || crash(visit, server_index);
+    return from->crashes >= model->crashes ||
+           (crash(visit, server_index) && damage(visit, server_index));
 }
 
 static bool running_server_events(const struct visit *visit,

@@ -120,12 +120,11 @@ static void start_cluster(struct chaos *chaos)
     }
 }
 
-static void run(void *argument)
+/* Injects faults until the servers have handled `input_count` inputs in all,
+ * and then checks that the cluster recovers. */
+static void run_round(struct chaos *chaos, uint64_t input_count)
 {
-    struct chaos *chaos = argument;
-
-    start_cluster(chaos);
-    while (chaos->driver.cluster->totals.steps < chaos->plan->input_count) {
+    while (chaos->driver.cluster->totals.steps < input_count) {
         next_event(chaos);
         if (checker_violation(chaos->driver.cluster->checker) != NULL) {
             chaos_fail(chaos, CHAOS_SAFETY_VIOLATION, "%s",
@@ -134,6 +133,30 @@ static void run(void *argument)
         }
     }
     chaos_recover_and_verify(chaos);
+}
+
+static void run(void *argument)
+{
+    struct chaos *chaos = argument;
+    const struct chaos_plan *plan = chaos->plan;
+
+    start_cluster(chaos);
+    run_round(chaos, plan->input_count);
+    /* Damaged disks get a round of their own, so that a bug in basic Raft is
+     * found and reported without them. */
+    if (chaos->verdict.problem == CHAOS_NO_FAILURE &&
+        plan->up_to == UP_TO_ALL && chaos->settings.server_count >= 3 &&
+        sim_random_chance(&chaos->random, 200)) {
+        driver_mark(&chaos->driver, "crashes may now damage disks");
+        chaos->damages_disks = true;
+        chaos->profile.fault += 20; /* for several crashes in most runs */
+        driver_heal(&chaos->driver);
+        for (size_t i = 0; i < chaos->settings.server_count; i++) {
+            chaos_repair_disk(chaos, i);
+        }
+        run_round(chaos,
+                  chaos->driver.cluster->totals.steps + plan->input_count);
+    }
 }
 
 static void collect_totals(struct chaos *chaos)

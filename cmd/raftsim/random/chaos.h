@@ -8,7 +8,9 @@
  *
  * Next, the faults end for a majority of the servers, which must elect a leader
  * and make progress. Then the faults end for all servers. Finally, the history
- * of client operations is checked for linearizability. */
+ * of client operations is checked for linearizability.
+ *
+ * Some runs then repeat all of this with crashes that also damage disks. */
 #ifndef RAFTSIM_CHAOS_H
 #define RAFTSIM_CHAOS_H
 
@@ -46,6 +48,9 @@
     X(CRASHES_LOST,       "crashes that lost all pending disk writes") \
     X(CRASHES_TORN,       "crashes that lost some pending disk writes") \
     X(DISK_ERRORS,        "servers stopped by a disk error") \
+    X(DISKS_DAMAGED,      "crashes that destroyed a server's log") \
+    X(DAMAGED_QUORUMS, \
+      "runs that were not expected to recover, because of damaged disks") \
     X(DISKS_SLOW,         "temporary disk slowdowns") \
     X(RESTARTS,           "restarts") \
     X(PAUSES,             "pauses of a server (its clock then jumps ahead)") \
@@ -108,7 +113,7 @@ void chaos_print_totals(const struct chaos_totals *totals, FILE *out);
  *   that case untested.
  *
  * Rule LE_1 never counts as a gap. It applies only after a disk loses
- * acknowledged entries, and random runs never inject that fault. */
+ * acknowledged entries unnoticed, and random runs never inject that fault. */
 unsigned chaos_count_missing(const struct chaos_totals *totals, FILE *out);
 
 /* How a run failed. */

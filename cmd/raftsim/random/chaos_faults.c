@@ -32,6 +32,14 @@ void chaos_crash(struct chaos *chaos, size_t server_index)
     const struct sim_disk *disk =
         &chaos->driver.cluster->servers[server_index].disk;
     struct sim_torn_write torn = {0};
+
+    if (chaos_should_damage(chaos, server_index)) {
+        torn.is_damaged = true;
+        chaos_count(chaos, CHAOS_DISKS_DAMAGED);
+        chaos->servers[server_index].down_ticks = some_ticks(chaos);
+        driver_crash(&chaos->driver, server_index, &torn);
+        return;
+    }
     const bool is_torn =
         disk->write_count > 0 && !sim_random_chance(&chaos->random, 500);
 

@@ -169,6 +169,7 @@ struct chaos {
     struct sim_random lease_random;
     struct cluster_settings settings;
     struct chaos_profile profile;
+    bool damages_disks; /* true in the second round of faults (chaos.c) */
     struct chaos_server servers[CLUSTER_MAX_SERVERS];
     uint64_t clock;
     uint32_t cut_ticks_left; /* Ticks until all network partitions heal. */
@@ -268,6 +269,10 @@ void chaos_fault(struct chaos *chaos);
 /* Crashes the server for a random time. Its pending disk writes are lost, in
  * whole or in part. */
 void chaos_crash(struct chaos *chaos, size_t server_index);
+/* Returns the servers that are not waiting for a leader to refill their log. */
+driver_server_set chaos_undamaged(const struct chaos *chaos);
+/* Decides at random whether a server's crash also damages its disk. */
+bool chaos_should_damage(struct chaos *chaos, size_t server_index);
 /* Makes the server unable to receive messages for a random time, by cutting its
  * incoming links. The server can still send. */
 void chaos_cut_inbound(struct chaos *chaos, size_t server_index);

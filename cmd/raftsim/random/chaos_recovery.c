@@ -261,10 +261,11 @@ static bool knows_members(const struct chaos *chaos, driver_server_set servers)
 
 static driver_server_set draw_majority(struct chaos *chaos)
 {
+    const driver_server_set undamaged = chaos_undamaged(chaos);
     driver_server_set members = 0;
 
     while (!chaos_is_quorum(chaos, members) || !knows_members(chaos, members)) {
-        members |= 1u << chaos_pick_server(chaos);
+        members |= 1u << chaos_pick_server(chaos) & undamaged;
     }
     return members;
 }
@@ -446,7 +447,7 @@ static void check_results(struct chaos *chaos)
                    "Durable: at the end of the run, a server's log in memory "
                    "differs from the log on its disk");
     }
-    chaos->totals.counts[CHAOS_OPERATIONS_CHECKED] +=
+    chaos->totals.counts[CHAOS_OPERATIONS_CHECKED] =
         history_completed_count(chaos->history);
     if (!history_is_linearizable(chaos->history, violation,
                                  sizeof(violation))) {
@@ -456,8 +457,16 @@ static void check_results(struct chaos *chaos)
 
 void chaos_recover_and_verify(struct chaos *chaos)
 {
+    const driver_server_set undamaged = chaos_undamaged(chaos);
+
     chaos->fault_script.kind = FAULT_SCRIPT_NONE;
     if (chaos_may_be_disrupted(chaos)) {
+        repair_all(chaos);
+    } else if (!chaos_is_quorum(chaos, undamaged) ||
+               !knows_members(chaos, undamaged)) {
+        /* An election may need the vote of a damaged server, for example after
+         * a change to two voters. Only an operator can help such a cluster. */
+        chaos_count(chaos, CHAOS_DAMAGED_QUORUMS);
         repair_all(chaos);
     } else {
         try_majority(chaos);

@@ -78,8 +78,9 @@ unsigned chaos_count_missing(const struct chaos_totals *totals, FILE *out)
 
         if (i == LE_1) {
             /* Do not report rule LE_1 as untested. LE_1 handles a follower
-             * whose disk lost acknowledged entries. Random runs never inject
-             * that fault, because Raft cannot guarantee safety after it. */
+             * whose disk lost acknowledged entries unnoticed. Random runs never
+             * inject that fault, because Raft cannot guarantee safety after
+             * it. */
             continue;
         }
         missing += report_if_missing(count->taken, text->tag, " taken", out);

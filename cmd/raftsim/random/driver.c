@@ -383,6 +383,8 @@ void driver_crash(struct driver *driver, size_t server_index,
 {
     if (torn == NULL) {
         write_line(driver, "crash S%zu", server_index + 1);
+    } else if (torn->is_damaged) {
+        write_line(driver, "crash S%zu damaged", server_index + 1);
     } else {
         write_line(driver, "crash S%zu torn=%zu,%zu,%zu", server_index + 1,
                    torn->writes, torn->entries, torn->hard_states);

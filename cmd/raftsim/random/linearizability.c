@@ -379,8 +379,9 @@ static size_t same_key_count(const struct history_operation *operations,
     return same;
 }
 
-bool history_is_linearizable(struct history *history, char *violation,
-                             size_t violation_bytes)
+/* Like history_is_linearizable(), but drops and reorders operations. */
+static bool check_in_place(struct history *history, char *violation,
+                           size_t violation_bytes)
 {
     bool good = true;
 
@@ -404,5 +405,20 @@ bool history_is_linearizable(struct history *history, char *violation,
         i += same;
     }
     free(check.zones);
+    return good;
+}
+
+bool history_is_linearizable(const struct history *history, char *violation,
+                             size_t violation_bytes)
+{
+    struct history copy = *history;
+
+    copy.operations = sim_calloc(history->count + 1, sizeof(*copy.operations));
+    for (size_t i = 0; i < history->count; i++) {
+        copy.operations[i] = history->operations[i];
+    }
+    const bool good = check_in_place(&copy, violation, violation_bytes);
+
+    free(copy.operations);
     return good;
 }

@@ -48,8 +48,8 @@ void history_read_returned(struct history *history, size_t operation,
 size_t history_completed_count(const struct history *history);
 
 /* Returns true if the history is linearizable. Otherwise writes an explanation
- * to `violation`. No operation may be added to the history afterwards. */
-bool history_is_linearizable(struct history *history, char *violation,
+ * to `violation`. */
+bool history_is_linearizable(const struct history *history, char *violation,
                              size_t violation_bytes);
 
 #endif

@@ -45,7 +45,7 @@ static struct sim_torn_write torn_half(const struct sim_disk *disk)
 
 /* Parses the optional argument of the `crash` command, which says which disk
  * writes survive the crash (see docs/scenarios.md).
- *   - The arguments "torn=W,E,H" and "lost=N" fill in *torn.
+ *   - The arguments "torn=W,E,H", "lost=N" and "damaged" fill in *torn.
  *   - Plain "torn" only sets *half, meaning that half of the last write is
  *     lost. */
 static enum player_result parse_torn_write(struct player *player, bool *half,
@@ -64,7 +64,8 @@ static enum player_result parse_torn_write(struct player *player, bool *half,
     const char *lost = word_option_value(word, "lost");
 
     *half = strcmp(word, "torn") == 0;
-    if (*half) {
+    torn->is_damaged = strcmp(word, "damaged") == 0;
+    if (*half || torn->is_damaged) {
         return PLAYER_OK;
     }
     if (lost != NULL && word_to_number(lost, &numbers[0])) {
@@ -73,7 +74,7 @@ static enum player_result parse_torn_write(struct player *player, bool *half,
     }
     if (value == NULL) {
         return player_invalid(player, word,
-                              "must be torn, torn=W,E,H or lost=N");
+                              "must be torn, torn=W,E,H, lost=N or damaged");
     }
     if (!word_to_numbers(value, numbers, 3)) {
         return player_invalid(player, word,

@@ -121,6 +121,8 @@ const struct rule_site
         {"may_answer", "raft/read.c"}},
     [LE_1] = {
         {"raft_progress_lost", "raft/extensions/progress.c"}},
+    [VF_1] = {
+        {"raft_is_below_vote_floor", "raft/extensions/vote_floor.c"}},
     [TR_1] = {
         {"raft_on_transfer", "raft/extensions/transfer.c"}},
     [TR_2] = {

@@ -50,7 +50,10 @@ static void on_told(void *self, const struct scenario_event *event)
 {
     struct seen *seen = self;
 
-    seen->is_over = seen->is_over || event->verb == SCENARIO_MARK;
+    /* Every mark ends the faults, except the one that begins a second round. */
+    if (event->verb == SCENARIO_MARK) {
+        seen->is_over = strstr(event->words[0], "damage disks") == NULL;
+    }
 }
 
 static void on_begun(void *self, int number, const struct scenario_event *event)
@@ -65,7 +68,10 @@ static void on_begun(void *self, int number, const struct scenario_event *event)
     if (event->verb == SCENARIO_DUP) {
         seen->counts[CHAOS_DUPLICATED]++;
     }
-    if (event->verb == SCENARIO_CRASH) {
+    if (event->verb == SCENARIO_CRASH && event->word_count == 2 &&
+        strcmp(event->words[1], "damaged") == 0) {
+        seen->counts[CHAOS_DISKS_DAMAGED]++;
+    } else if (event->verb == SCENARIO_CRASH) {
         seen->crashed = (size_t)(event->words[0][1] - '0');
         seen->before = look(seen, seen->crashed - 1);
     }
@@ -151,7 +157,7 @@ static void check_seed(uint64_t seed, uint64_t sums[CHAOS_COUNT_COUNT])
         CHAOS_DELIVERED,    CHAOS_UNDELIVERABLE, CHAOS_LOST,
         CHAOS_DUPLICATED,   CHAOS_REORDERED,     CHAOS_CRASHES_CLEAN,
         CHAOS_CRASHES_LOST, CHAOS_CRASHES_TORN,  CHAOS_DISK_ERRORS,
-        CHAOS_RESTARTS};
+        CHAOS_RESTARTS,     CHAOS_DISKS_DAMAGED};
     struct chaos_totals totals = {0};
     struct seen seen = {0};
     char *scenario_out = NULL;
@@ -181,7 +187,7 @@ static void check_seed(uint64_t seed, uint64_t sums[CHAOS_COUNT_COUNT])
 TEST(totals_are_what_happened)
 {
     uint64_t sums[CHAOS_COUNT_COUNT] = {0};
-    enum { SEEDS = 20 };
+    enum { SEEDS = 35 };
 
     for (uint64_t seed = 1; seed <= SEEDS; seed++) {
         check_seed(seed, sums);
