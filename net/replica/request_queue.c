@@ -48,8 +48,9 @@ struct request_queue {
     void *self;
     size_t max_waiting;
     /* The number of requests that were submitted and are not yet completed,
-     * including those that the event loop has dequeued. */
-    atomic_size_t waiting;
+     * including those that the event loop has dequeued, and the total size of
+     * their commands. They grow only under `lock`. */
+    atomic_size_t waiting, waiting_bytes;
     pthread_mutex_t lock; /* protects `queues` and `stopping` */
     /* Three queues: writes, linearizable reads, and everything else. The first
      * two are indexed by enum request_batch. */
@@ -72,6 +73,7 @@ struct request_queue *request_queue_create(void (*wake)(void *self), void *self,
         request_queue->queues[i].wake_at = 1;
     }
     atomic_init(&request_queue->waiting, 0);
+    atomic_init(&request_queue->waiting_bytes, 0);
     if (pthread_mutex_init(&request_queue->lock, NULL) != 0) {
         free(request_queue);
         return NULL;
@@ -165,6 +167,30 @@ static struct queue *queue_of(const struct request *request)
                                                : REQUEST_BATCH_COUNT];
 }
 
+/* Counts a request as outstanding, or returns false if that would exceed a
+ * limit. The caller must hold the queue's lock. */
+static bool reserve_room(const struct request *request)
+{
+    struct request_queue *request_queue = request->request_queue;
+    const size_t bytes = request->params.command_bytes;
+
+    if (atomic_load(&request_queue->waiting) >= request_queue->max_waiting ||
+        atomic_load(&request_queue->waiting_bytes) + bytes >
+            REQUEST_QUEUE_MAX_BYTES) {
+        return false;
+    }
+    atomic_fetch_add(&request_queue->waiting, 1);
+    atomic_fetch_add(&request_queue->waiting_bytes, bytes);
+    return true;
+}
+
+static void release_room(const struct request *request)
+{
+    atomic_fetch_sub(&request->request_queue->waiting, 1);
+    atomic_fetch_sub(&request->request_queue->waiting_bytes,
+                     request->params.command_bytes);
+}
+
 /* Appends a request to its queue. Returns REQUEST_DONE on success, or the
  * reason for rejecting the request. */
 static enum request_outcome enqueue(struct request_queue *request_queue,
@@ -177,11 +203,10 @@ static enum request_outcome enqueue(struct request_queue *request_queue,
         unlock(&request_queue->lock);
         return REQUEST_STOPPING;
     }
-    if (atomic_load(&request_queue->waiting) >= request_queue->max_waiting) {
+    if (!reserve_room(request)) {
         unlock(&request_queue->lock);
         return REQUEST_BUSY;
     }
-    atomic_fetch_add(&request_queue->waiting, 1);
     /* Take a reference for the event loop. */
     atomic_fetch_add(&request->owners, 1);
     *(queue->first == NULL ? &queue->first : &queue->last->next) = request;
@@ -214,7 +239,7 @@ bool request_withdraw(struct request *request)
             queue->last = previous;
         }
         queue->count--;
-        atomic_fetch_sub(&request_queue->waiting, 1);
+        release_room(request);
         drop_reference(request); /* drop the event loop's reference */
     }
     unlock(&request_queue->lock);
@@ -386,7 +411,7 @@ const uint8_t *request_reply_of(const struct request *request,
 void request_complete(struct request *request,
                       const struct request_result *result)
 {
-    atomic_fetch_sub(&request->request_queue->waiting, 1);
+    release_room(request);
     if (request->finish != NULL) {
         request->finish(request->self, result);
         drop_reference(request);

@@ -177,8 +177,15 @@ struct request_params {
     uint64_t session; /* id of the session to renew */
 };
 
-/* Creates a request queue, or returns NULL on failure. While `max_waiting`
- * requests are outstanding, new ones fail with REQUEST_BUSY.
+/* The limit on the total size of the commands of all outstanding requests. A
+ * request is outstanding from its submission until it is completed or
+ * withdrawn, even if its caller has stopped waiting. So this also bounds every
+ * list in which the event loop keeps requests. */
+enum { REQUEST_QUEUE_MAX_BYTES = 128 << 20 };
+
+/* Creates a request queue, or returns NULL on failure. A new request fails with
+ * REQUEST_BUSY if `max_waiting` requests are outstanding, or if its command
+ * would exceed REQUEST_QUEUE_MAX_BYTES.
  *
  * Submitting threads call wake(self) when the event loop has work to do. */
 struct request_queue *request_queue_create(void (*wake)(void *self), void *self,

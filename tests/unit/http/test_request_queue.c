@@ -331,3 +331,55 @@ TEST(stop_answers_what_waits_and_what_comes)
     assert_int_equal(taken_before.answer.outcome, REQUEST_DONE);
     request_queue_destroy(request_queue);
 }
+
+/* ---- The limit in bytes -------------------------------------------------- */
+
+static void ignore_result(void *self, const struct request_result *result)
+{
+    (void)self;
+    (void)result;
+}
+
+/* Submits a request. Returns it, or NULL if the queue is full. The queue holds
+ * the only reference. */
+static struct request *try_submit(struct request_queue *request_queue,
+                                  enum request_type type, size_t command_bytes)
+{
+    static uint8_t command[REQUEST_QUEUE_MAX_BYTES / 16];
+    const struct request_params params = {
+        .type = type, .command = command, .command_bytes = command_bytes};
+    struct request *request =
+        request_create(request_queue, &params, ignore_result, NULL);
+    const enum request_outcome outcome = request_submit(request);
+
+    assert_true(outcome == REQUEST_DONE || outcome == REQUEST_BUSY);
+    request_release(request);
+    return outcome == REQUEST_DONE ? request : NULL;
+}
+
+TEST(writes_count_against_the_byte_limit_until_completed_or_withdrawn)
+{
+    enum { WRITES = 16, BYTES = REQUEST_QUEUE_MAX_BYTES / WRITES };
+    struct request_queue *queue = request_queue_create(count_wake, NULL, 100);
+    struct request *last = NULL;
+
+    assert_non_null(try_submit(queue, REQUEST_WRITE, BYTES));
+    struct request *dequeued = take_one(queue);
+
+    for (int i = 1; i < WRITES; i++) {
+        last = try_submit(queue, REQUEST_WRITE, BYTES);
+        assert_non_null(last);
+    }
+    assert_null(try_submit(queue, REQUEST_WRITE, 1));
+    assert_non_null(try_submit(queue, REQUEST_READ_CONSISTENT, 0));
+    assert_non_null(try_submit(queue, REQUEST_RENEW_SESSION, 0));
+
+    assert_true(request_withdraw(last));
+    assert_non_null(try_submit(queue, REQUEST_WRITE, BYTES));
+    request_complete(dequeued,
+                     &(struct request_result){.outcome = REQUEST_DONE});
+    assert_non_null(try_submit(queue, REQUEST_WRITE, BYTES));
+    assert_null(try_submit(queue, REQUEST_WRITE, 1));
+    request_queue_stop(queue);
+    request_queue_destroy(queue);
+}

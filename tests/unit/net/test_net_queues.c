@@ -100,6 +100,26 @@ NET_TEST(a_full_queue_drops_and_keeps_the_newest_heartbeat)
     close(listen_fd);
 }
 
+NET_TEST(forwarded_requests_stop_at_the_send_queues_byte_limit)
+{
+    enum { QUEUE_BYTES = 1 << 20, FRAME_BYTES = 16 << 10 };
+    static const uint8_t request[FRAME_BYTES - FRAME_HEADER_BYTES];
+    struct test_peer *follower = test_peer_create();
+    struct test_peer *leader = test_peer_create_open(2, CLUSTER);
+    const struct net_settings settings = settings_of(1, 10000, QUEUE_BYTES, 0);
+    size_t queued = 0;
+
+    test_peer_open_with(follower, &settings);
+    test_peer_connect_both(follower, leader);
+    while (queued <= QUEUE_BYTES &&
+           net_send_forwarded(follower->net, 2, request, sizeof request)) {
+        queued += FRAME_BYTES;
+    }
+    t_u64_eq(queued, QUEUE_BYTES);
+    UNTIL(leader->forwarded_count == QUEUE_BYTES / FRAME_BYTES);
+    assert_true(net_send_forwarded(follower->net, 2, request, sizeof request));
+}
+
 /* The newer heartbeat goes behind the entries queued after the older. */
 NET_TEST(a_newer_heartbeat_does_not_overtake_entries)
 {
@@ -194,6 +214,21 @@ NET_TEST(large_messages_arrive_whole)
     UNTIL(b->received_count == 8);
     t_u64_eq(test_peer_last(b)->entry_count, 20000);
     t_u64_eq(test_peer_dropped(a) + test_peer_rejected(b), 0);
+}
+
+NET_TEST(a_member_that_sends_an_oversized_frame_is_disconnected)
+{
+    enum { MAX_FRAME_BYTES = 100000 };
+    struct test_peer *sender = test_peer_create_open(1, CLUSTER);
+    struct test_peer *receiver = test_peer_create();
+    const struct net_settings settings = settings_of(2, 0, 0, MAX_FRAME_BYTES);
+
+    test_peer_open_with(receiver, &settings);
+    test_peer_connect_both(sender, receiver);
+    test_peer_append(sender, 2, 1, 1, MAX_FRAME_BYTES);
+    UNTIL(test_peer_rejected(receiver) + receiver->received_count == 1);
+    t_u64_eq(receiver->received_count, 0);
+    UNTIL(!test_peer_connected(sender, 2));
 }
 
 NET_TEST(a_message_longer_than_a_frame_is_not_sent)
