@@ -10,6 +10,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "http/errors.h"
+
 struct http;
 struct http_request;
 
@@ -65,8 +67,9 @@ bool acl_allows_key(const struct http_request *request, const void *key,
  * 403 response, and returns 403. */
 int acl_reject_key(struct http_request *request);
 
-/* Denies access with `status` (401 or 403), and returns the status sent.
- * Clients of the Consul API always get 403 "Permission denied". */
-int acl_reject(struct http_request *request, int status, const char *reason);
+/* Denies access with an error whose status is 401 or 403, and returns the
+ * status sent. Clients of the Consul API always get 403 "Permission denied". */
+int acl_reject(struct http_request *request, enum http_error error,
+               const char *detail);
 
 #endif

@@ -161,10 +161,7 @@ static bool must_fail(const struct http *http, enum read_level level)
 
 static int respond_cut_off(struct http_request *request)
 {
-    return respond_error(request, 503,
-                         "no leader: this server has lost touch with the "
-                         "cluster, so it cannot tell whether the keys have "
-                         "changed; ask another server");
+    return respond_error(request, ERR_CUT_OFF);
 }
 
 /* ---- Waiting ------------------------------------------------------------- */

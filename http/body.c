@@ -17,9 +17,6 @@
 
 enum { DISCARD_NS = 1000000000 };
 
-const char body_too_large_message[] =
-    "the body is over 8 MiB long: split it into smaller requests";
-
 static struct watchdog_slot *slot_of(struct http_request *request)
 {
     return mg_get_thread_pointer(request->connection);
@@ -56,52 +53,41 @@ void body_free(struct http_request *request)
     request->json = NULL;
 }
 
-/* An HTTP error that occurred while reading a request body. The caller sends it
- * after freeing the body. A status of 0 means that there was no error. */
-struct failure {
-    int status;
-    const char *reason;
-};
-
-static const struct failure success = {0, NULL};
-
 /* Doubles the body buffer, up to `max` bytes plus the terminating NUL. */
-static struct failure grow(struct http *http, struct body *body, size_t max)
+static enum http_error grow(struct http *http, struct body *body, size_t max)
 {
     const size_t twice = body->capacity * 2;
     const size_t capacity = twice > max + 1 ? max + 1 : twice;
     uint8_t *bytes;
 
     if (!reserve(http, body, capacity - body->reserved)) {
-        return (struct failure){
-            503, "too many large bodies at one time: the server's memory for "
-                 "HTTP request bodies is full, so nothing was done; try again"};
+        return ERR_TOO_MANY_BODIES;
     }
     bytes = realloc(body->bytes == body->small ? NULL : body->bytes, capacity);
     if (bytes == NULL) {
-        return (struct failure){503, "out of memory"};
+        return ERR_OUT_OF_MEMORY;
     }
     if (body->bytes == body->small) {
         memcpy(bytes, body->small, body->byte_count);
     }
     body->bytes = bytes;
     body->capacity = capacity;
-    return success;
+    return ERR_NONE;
 }
 
 /* Reads up to `wanted` bytes of the request body. Normally `wanted` is the
  * Content-Length. For a chunked body, it is the size limit plus one. That extra
  * byte reveals an oversized body. */
-static struct failure read_up_to(struct http_request *request, size_t wanted)
+static enum http_error read_up_to(struct http_request *request, size_t wanted)
 {
     struct body *body = &request->body;
 
     while (body->byte_count < wanted) {
         if (body->byte_count + 1 == body->capacity) {
-            const struct failure failure = grow(request->http, body, wanted);
+            const enum http_error error = grow(request->http, body, wanted);
 
-            if (failure.status != 0) {
-                return failure;
+            if (error != ERR_NONE) {
+                return error;
             }
         }
         const size_t left = wanted - body->byte_count;
@@ -112,24 +98,20 @@ static struct failure read_up_to(struct http_request *request, size_t wanted)
 
         if (count == 0 && request->chunked) {
             /* The final chunk has been read. */
-            return success;
+            return ERR_NONE;
         }
         if (net_clock_ns() >= request->deadline_ns) {
-            return (struct failure){408,
-                                    "the body did not come in time: send "
-                                    "it faster, or raise --request-timeout"};
+            return ERR_SLOW_BODY;
         }
         if (count <= 0 && !atomic_load(&request->http->serving)) {
-            return (struct failure){503, "shutting down: nothing was done"};
+            return ERR_STOPPING;
         }
         if (count <= 0) {
-            return (struct failure){400,
-                                    "the body is shorter than Content-Length, "
-                                    "or its chunks are malformed"};
+            return ERR_TRUNCATED_BODY;
         }
         body->byte_count += (size_t)count;
     }
-    return success;
+    return ERR_NONE;
 }
 
 static void send_continue(struct http_request *request)
@@ -160,16 +142,16 @@ static int read_bytes(struct http_request *request)
     }
     watchdog_set_read_deadline(slot_of(request), request->deadline_ns);
     send_continue(request);
-    struct failure failure = read_up_to(request, wanted);
+    enum http_error error = read_up_to(request, wanted);
 
-    if (failure.status == 0 && body->byte_count > max) {
-        failure = (struct failure){413, body_too_large_message};
+    if (error == ERR_NONE && body->byte_count > max) {
+        error = ERR_BODY_TOO_LONG;
     }
-    if (failure.status != 0) {
+    if (error != ERR_NONE) {
         /* Free the request body before responding. Otherwise a slow client
          * would tie up that memory while we send the response. */
         body_free(request);
-        return respond_error(request, failure.status, failure.reason);
+        return respond_error(request, error);
     }
     request->body_read = true;
     body->bytes[body->byte_count] = 0;
@@ -183,17 +165,21 @@ static int read_bytes(struct http_request *request)
 static int reject_json(struct http_request *request, enum body_format format,
                        const struct json_error *error)
 {
-    const bool is_422 = error->status == 400 ||
-                        (format == BODY_SHALLOW_JSON && error->status != 503);
+    const enum http_error kind =
+        error->status == 400 ? ERR_INVALID_JSON : ERR_BODY_OVER_LIMIT;
+    const bool is_422 = error->status == 400 || format == BODY_SHALLOW_JSON;
     char reason[JSON_ERROR_BYTES], text[JSON_ERROR_BYTES + 16];
     const char *message = json_format_error(error, request->body.bytes,
                                             request->body.byte_count, reason);
 
+    if (error->status == 503) {
+        return respond_error(request, ERR_OUT_OF_MEMORY);
+    }
     if (request->error_format != ERROR_MESSAGE) {
-        return respond_error(request, error->status, message);
+        return respond_error_with(request, kind, message);
     }
     (void)snprintf(text, sizeof(text), "error binding: %s", message);
-    return respond_error(request, is_422 ? 422 : error->status, text);
+    return respond_error_as(request, is_422 ? 422 : error->status, kind, text);
 }
 
 /* Removes the UTF-8 byte order mark that Windows programs put at the start of a

@@ -19,9 +19,6 @@ enum body_format {
     BODY_SHALLOW_JSON
 };
 
-/* The text of the 413 response for a request body that exceeds the limit. */
-extern const char body_too_large_message[];
-
 /* Reads the whole body into request->body. Unless the format is BODY_BYTES,
  * also parses it into request->json. Returns 0 on success; otherwise sends an
  * error response and returns its status. routes.c frees the body and the JSON

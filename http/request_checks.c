@@ -19,8 +19,8 @@
 #include <string.h>
 #include <strings.h>
 
-#include "http/body.h"
 #include "http/request_checks.h"
+#include "http/response.h"
 #include "http/routes/routes.h"
 
 #define WORD(text) (text), sizeof(text) - 1
@@ -256,36 +256,30 @@ static bool is_browser_without_origin(const struct http_request *request)
            mg_get_header(request->connection, "Sec-Fetch-Site") == NULL;
 }
 
-/* Returns an error message if the request may be a cross-site request from a
- * web page, and NULL if it is allowed. */
-static const char *check_cross_site(const struct http_request *request,
-                                    const struct seen *seen,
-                                    enum guard_level level)
+/* Returns an error if the request may be a cross-site request from a web
+ * page. */
+static enum http_error check_cross_site(const struct http_request *request,
+                                        const struct seen *seen,
+                                        enum guard_level level)
 {
     /* Check the Host header to prevent DNS rebinding attacks. This is
      * unnecessary if authentication is enabled, because an attacker's web page
      * has no token. */
     if (level != GUARD_ANY_HOST && !request->auth_enabled &&
         !has_safe_host(request, seen)) {
-        return "Host is not a name of this server: the request's Host header "
-               "has an unknown host name. To allow it, start the server with "
-               "--http-name NAME";
+        return ERR_UNKNOWN_HOST;
     }
     /* Reject cross-site requests. But allow a link from another site to a
      * read-only route, because the linking page cannot see the response. */
     if (seen->origins > 1 || !is_same_origin(seen) ||
         (seen->is_cross_origin &&
          (level >= GUARD_WRITE || !seen->is_navigation))) {
-        return "a web page of another server asks for this (Origin differs "
-               "from Host, or Sec-Fetch-Site says so): cross-origin browser "
-               "requests are rejected; use curl";
+        return ERR_CROSS_ORIGIN;
     }
     if (level == GUARD_WRITE_BY_GET && is_browser_without_origin(request)) {
-        return "this browser does not say whose page asks: the request has no "
-               "Origin header, so it could be cross-site request forgery; send "
-               "it with curl";
+        return ERR_NO_ORIGIN;
     }
-    return NULL;
+    return ERR_NONE;
 }
 
 /* Parses a Content-Length value, allowing trailing spaces. Very large values
@@ -304,38 +298,35 @@ static long long parse_length(const char *text)
     return text[strspn(text, " ")] == 0 ? length : -1;
 }
 
-static const char *check_body(struct http_request *request,
-                              const struct seen *seen, int *status)
+static enum http_error check_body(struct http_request *request,
+                                  const struct seen *seen)
 {
-    *status = 400;
     request->body_bytes = -1;
     if (seen->lengths + seen->encodings > 1) {
-        return "the body has two lengths: the request has more than one "
-               "Content-Length or Transfer-Encoding header; send only one";
+        return ERR_TWO_LENGTHS;
     }
     if (seen->encodings > 0) {
         if (strcasecmp(seen->encoding, "chunked") != 0) {
-            return "Transfer-Encoding must be chunked";
+            return ERR_INVALID_ENCODING;
         }
         request->chunked = true;
     }
     if (seen->lengths > 0) {
         request->body_bytes = parse_length(seen->length);
         if (request->body_bytes < 0) {
-            return "Content-Length must be a number";
+            return ERR_INVALID_LENGTH;
         }
-        *status = 413;
         if ((unsigned long long)request->body_bytes >
                 v1_txn_max_bytes(request) &&
             strcmp(request->path, "/v1/txn") == 0) {
-            return consul_txn_too_large(request);
+            return ERR_TXN_TOO_LONG;
         }
         if ((unsigned long long)request->body_bytes >
             request->http->settings.max_body_bytes) {
-            return body_too_large_message;
+            return ERR_BODY_TOO_LONG;
         }
     }
-    return NULL;
+    return ERR_NONE;
 }
 
 /* Returns the size of the request line and headers, including the final blank
@@ -350,7 +341,7 @@ static size_t header_bytes(const struct mg_request_info *info)
            strlen("\r\n\r\n");
 }
 
-/* Returns an error message if a header line is malformed, or NULL.
+/* Returns an error if a header line is malformed.
  *
  * The HTTP library accepts three kinds of line that a proxy may read
  * differently: a line that ends without CR, a space before the colon, and a
@@ -360,7 +351,7 @@ static size_t header_bytes(const struct mg_request_info *info)
  *
  * One case goes undetected: the blank line after the headers is a bare LF, and
  * the body starts with CR. That is harmless, because it is not ambiguous. */
-static const char *check_lines(const struct mg_request_info *info)
+static enum http_error check_lines(const struct mg_request_info *info)
 {
     const char *line = info->http_version + strlen(info->http_version) + 2;
 
@@ -370,12 +361,10 @@ static const char *check_lines(const struct mg_request_info *info)
         const char *after_colon = name + strlen(name) + 1;
 
         if (name != line) {
-            return "each line of the head must end in CR LF: your request has "
-                   "a header line that ends in LF alone";
+            return ERR_HEADER_WITHOUT_CR;
         }
         if (value > after_colon && *after_colon == 0) {
-            return "there must be no blank before the colon of a header: "
-                   "remove the space after the header name";
+            return ERR_SPACE_BEFORE_COLON;
         }
         line = value + strlen(value) + 2;
     }
@@ -384,12 +373,12 @@ static const char *check_lines(const struct mg_request_info *info)
      * HTTP library, which parses in place, has overwritten the CR in that
      * case. */
     return *line == (info->num_headers > 0 ? '\r' : 0)
-               ? NULL
-               : "each header must be one line, NAME: VALUE";
+               ? ERR_NONE
+               : ERR_HEADER_WITHOUT_NAME;
 }
 
-const char *guard_check_headers(struct http_request *request,
-                                enum guard_level level, int *status)
+static enum http_error check_headers(struct http_request *request,
+                                     enum guard_level level)
 {
     const struct mg_request_info *info = request->info;
     struct seen seen = {0};
@@ -399,36 +388,41 @@ const char *guard_check_headers(struct http_request *request,
     }
     request->idempotency_key = seen.idempotency_key;
     request->expects_continue = seen.expects && !is_http_1_0(request);
-    const char *reason = check_body(request, &seen, status);
+    enum http_error error = check_body(request, &seen);
 
-    if (reason != NULL) {
-        return reason;
+    if (error != ERR_NONE) {
+        return error;
     }
     request->keep_alive = wants_keep_alive(request, &seen);
     if (header_bytes(info) > HTTP_MAX_HEADER_BYTES) {
         const bool by_path =
             info->http_version - info->request_uri > HTTP_MAX_HEADER_BYTES / 2;
 
-        *status = by_path ? 414 : 431;
-        return by_path ? "the path is too long: the path and headers together "
-                         "must not exceed 16 KiB"
-                       : "the request head is over 16 KiB long: send fewer or "
-                         "shorter headers";
+        return by_path ? ERR_PATH_TOO_LONG : ERR_HEADERS_TOO_LONG;
     }
-    *status = 431;
     if (info->num_headers >= MG_MAX_HEADERS) {
         /* The HTTP library silently drops headers beyond its limit, so we might
          * not have seen them all. */
-        return "there are more than 63 headers";
+        return ERR_TOO_MANY_HEADERS;
     }
-    *status = 400;
-    reason = check_lines(info);
-    if (reason != NULL) {
-        return reason;
+    error = check_lines(info);
+    if (error != ERR_NONE) {
+        return error;
     }
     if (seen.hosts > 1 || (seen.hosts == 0 && !is_http_1_0(request))) {
-        return "there must be exactly one Host header";
+        return ERR_HOST_COUNT;
     }
-    *status = 403;
     return check_cross_site(request, &seen, level);
+}
+
+int guard_check_headers(struct http_request *request, enum guard_level level)
+{
+    const enum http_error error = check_headers(request, level);
+
+    if (error == ERR_NONE) {
+        return 0;
+    }
+    request->keep_alive = false;
+    return error == ERR_TXN_TOO_LONG ? respond_txn_too_large(request)
+                                     : respond_error(request, error);
 }

@@ -21,12 +21,9 @@ enum guard_level {
 };
 
 /* Validates the request headers, and records the body length and keep-alive
- * preference in *request. Returns NULL if the headers are acceptable.
- *
- * Otherwise sets *status and returns an error message, which must not be freed.
- * The caller must then close the connection. Runs on the request's worker
- * thread. */
-const char *guard_check_headers(struct http_request *request,
-                                enum guard_level level, int *status);
+ * preference in *request. Returns 0 if the headers are acceptable. Otherwise
+ * sends an error response that closes the connection, and returns its status.
+ * Runs on the request's worker thread. */
+int guard_check_headers(struct http_request *request, enum guard_level level);
 
 #endif

@@ -221,7 +221,12 @@ static char *put_headers(char *to, struct http_request *request,
     if (response->extra_headers != NULL) {
         to = put_text(to, response->extra_headers);
     }
-    if (response->retry_after && status == 503) {
+    if (response->error_code != NULL) {
+        to = put_field(to, "Raft-Error: ", response->error_code);
+        to = put_field(to,
+                       "Raft-Outcome: ", error_outcome_name(response->outcome));
+    }
+    if (status == 503) {
         to = put_text(to, "Retry-After: 1\r\n");
     }
     if (request->acl_entry.role != HTTP_ROLE_ANONYMOUS) {
@@ -246,20 +251,29 @@ uint64_t response_count(int status)
 }
 
 /* Sends a short error response when there is no memory for the real response.
- * If the request was a successful write, the status is 504 ("outcome unknown").
- * A 503 would wrongly tell the client that the write had no effect. */
+ * It must report the same outcome: a client that is told "out of memory" about
+ * a successful write would take the write for failed. */
 static int respond_out_of_memory(struct http_request *request,
                                  const struct http_response *response)
 {
-    if (response->status >= 300 || request_is_read(request)) {
-        return respond_text(request,
-                            response->status >= 300 ? response->status : 503,
-                            "out of memory\n");
+    const bool has_executed =
+        response->status < 300 && !request_is_read(request);
+    enum http_error error =
+        has_executed ? ERR_RESPONSE_LOST : ERR_OUT_OF_MEMORY;
+    char text[256];
+
+    if (response->outcome == OUTCOME_UNKNOWN) {
+        error = ERR_WRITE_UNCONFIRMED;
     }
-    return respond_text(
-        request, 504,
-        "it is done, but there is no memory to say more: the request "
-        "succeeded, but the server ran out of memory for the response\n");
+    struct http_response brief = error_response(error);
+
+    error_format_message(error, "out of memory", text, sizeof(text) - 1);
+    brief.body_bytes = strlen(text);
+    text[brief.body_bytes++] = '\n';
+    brief.body = text;
+    brief.content_type = CONTENT_TYPE_TEXT;
+    brief.status = response->status >= 300 ? response->status : brief.status;
+    return response_send(request, &brief);
 }
 
 static void write_all(struct http_request *request, const char *bytes,
@@ -322,8 +336,7 @@ int respond_text(struct http_request *request, int status, const char *text)
         request, &(struct http_response){.status = status,
                                          .content_type = CONTENT_TYPE_TEXT,
                                          .body = text,
-                                         .body_bytes = strlen(text),
-                                         .retry_after = status == 503});
+                                         .body_bytes = strlen(text)});
 }
 
 int response_send_json(struct http_request *request,
@@ -352,14 +365,6 @@ int respond_json(struct http_request *request, int status,
         request, &(struct http_response){.status = status}, content_type, json);
 }
 
-int respond_too_large(struct http_request *request)
-{
-    return respond_error(
-        request, 413,
-        "the answer is over 16 MiB long: request fewer keys with a more "
-        "specific prefix, or omit the values with ?keys");
-}
-
 int respond_with_writer(struct http_request *request,
                         response_body_writer *writer, void *context)
 {
@@ -374,9 +379,9 @@ int respond_with_writer(struct http_request *request,
         status = ferror(out);
     }
     if (out == NULL || fclose(out) != 0 || status != 0) {
-        status = respond_error(request, 503, "out of memory");
+        status = respond_out_of_memory(request, &response);
     } else if (response.body_bytes > HTTP_MAX_RESPONSE_BYTES) {
-        status = respond_too_large(request);
+        status = respond_error(request, ERR_RESPONSE_TOO_LONG);
     } else {
         response.body = text;
         status = response_send(request, &response);

@@ -15,6 +15,7 @@
 
 #include <cjson/cJSON.h>
 
+#include "http/errors.h"
 #include "http/internal.h"
 
 #define CONTENT_TYPE_TEXT      "text/plain; charset=utf-8"
@@ -41,8 +42,10 @@ struct http_response {
     const char *location;
     /* Additional header lines, each ending in CRLF, or NULL. */
     const char *extra_headers;
-    /* Adds "Retry-After: 1" to a 503 response. */
-    bool retry_after;
+    /* The headers Raft-Error and Raft-Outcome, which every response with a
+     * status of 300 or more must have. `error_code` is NULL otherwise. */
+    const char *error_code;
+    enum error_outcome outcome;
     /* The log index of the write that this response confirms, or 0. The
      * Raft-Index header reports this index or the server's last applied index,
      * whichever is higher. */
@@ -74,9 +77,6 @@ typedef void response_body_writer(struct http_request *request, FILE *out,
 int respond_with_writer(struct http_request *request,
                         response_body_writer *writer, void *context);
 
-/* Sends a 413 for a multi-key read whose response would be too large. */
-int respond_too_large(struct http_request *request);
-
 /* All HTTP status codes are below this number. */
 enum { HTTP_STATUS_COUNT = 600 };
 /* Returns how many responses this process has sent with the given status code,
@@ -99,9 +99,34 @@ int response_send_json(struct http_request *request,
 int respond_json(struct http_request *request, int status,
                  const char *content_type, cJSON *json);
 
-/* Sends an error in the route's error format. `detail` is one sentence without
- * a newline. */
-int respond_error(struct http_request *request, int status, const char *detail);
+/* Sets the status, code and outcome of *response to those of `error`. */
+void response_set_error(struct http_response *response, enum http_error error);
+
+/* Returns a response with the status, code and outcome of `error`, and no
+ * body. */
+struct http_response error_response(enum http_error error);
+
+/* Sends an error of error_table.h, in the route's error format. */
+int respond_error(struct http_request *request, enum http_error error);
+
+/* Like respond_error(), for an error whose message includes a detail. The
+ * detail has no newline. */
+int respond_error_with(struct http_request *request, enum http_error error,
+                       const char *detail);
+
+/* Like respond_error_with(), for a route that imitates a program which reports
+ * this error with another status. */
+int respond_error_as(struct http_request *request, int status,
+                     enum http_error error, const char *detail);
+
+/* Sends `response` with `message` as its body, in the route's error format. */
+int response_send_error(struct http_request *request,
+                        const struct http_response *response,
+                        const char *message);
+
+/* Returns the error that describes a request which the event loop could not
+ * complete. */
+enum http_error error_of_failure(const struct request_result *result);
 
 /* Sends a "not the leader" error for a request that cannot be forwarded. Some
  * routes imitate third-party programs, so the error has the exact wording that

@@ -7,9 +7,11 @@
 #include <errno.h>
 #include <poll.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "cmd/raftbench/client_connection.h"
+#include "http/errors.h"
 #include "net/clock.h"
 
 enum { REST_MS = 10, REDIRECTS_MAX = 5 };
@@ -70,6 +72,9 @@ static void report(struct client *c, struct user *u,
 
     if (response != NULL) {
         result.status = response->headers.status;
+        result.is_not_executed =
+            strcmp(response->headers.outcome,
+                   error_outcome_name(OUTCOME_NOT_EXECUTED)) == 0;
         result.body = response->body;
         result.body_bytes = response->body_bytes;
     } else {

@@ -34,6 +34,9 @@ enum client_outcome {
 struct client_result {
     enum client_outcome outcome;
     int status; /* the HTTP status, for CLIENT_RESPONDED */
+    /* True if the response's Raft-Outcome header says that the request had no
+     * effect. */
+    bool is_not_executed;
     /* The response body, for CLIENT_RESPONDED. It is valid only during the
      * done() callback. */
     const char *body;

@@ -135,9 +135,9 @@ static bool may_have_happened(enum protocol protocol,
         return result->outcome != CLIENT_CONNECT_FAILED &&
                result->outcome != CLIENT_TOO_MANY_REDIRECTS;
     }
-    /* A 5xx status leaves the write's outcome unknown, except for raftd's 503,
-     * which guarantees that the write did not take effect. */
-    return result->status >= 500 &&
+    /* A 5xx status leaves the write's outcome unknown, unless raftd says
+     * otherwise. Its older releases say so only with a 503. */
+    return result->status >= 500 && !result->is_not_executed &&
            !(protocol == PROTOCOL_RAFT && result->status == 503);
 }
 

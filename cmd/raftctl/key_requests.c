@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "cmd/raftctl/keys.h"
+#include "http/errors.h"
 #include "http/json/json.h"
 #include "kv/command.h"
 #include "net/clock.h"
@@ -209,7 +210,7 @@ static int write_without_session(struct ctl *c, const char *request)
     }
     c->text[strcspn(c->text, "\n")] = '\0';
     return ctl_fail(c, CTL_REJECTED, "the server rejected the write: %s",
-                    c->text);
+                    error_explanation(c->text));
 }
 
 bool ctl_can_put_without_session(const struct key_value *pair)

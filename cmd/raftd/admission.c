@@ -48,17 +48,20 @@ static bool all_can_read(struct raftd *raftd, struct request *write_request,
                                   : peer_protocol_version(raftd, member->id);
 
         if (protocol_version < min_version) {
+            const char *name =
+                member->name[0] != '\0' ? member->name : member->address;
+
             results_add_admin(
                 &raftd->server, write_request, REQUEST_UNREACHABLE,
                 protocol_version == 0
                     ? "%s is not connected, and may be too old to read this "
                       "write: the write uses sessions or transactions, which "
-                      "need a recent raftd on every member. Start that server, "
-                      "then try again"
+                      "need a recent raftd on every member. Start %s, then try "
+                      "again"
                     : "%s is too old to read this write: the write uses a "
-                      "session or transaction feature that its raftd version "
-                      "lacks. Upgrade raftd on that server, then try again",
-                member->name[0] != '\0' ? member->name : member->address);
+                      "session or transaction feature that the raftd on %s "
+                      "lacks. Upgrade it, then try again",
+                name, name);
             return false;
         }
     }

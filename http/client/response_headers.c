@@ -116,6 +116,10 @@ static bool parse_field(const struct field *field,
         copy_value(field, headers->type, sizeof(headers->type));
     } else if (is_named(field, "Location")) {
         copy_value(field, headers->location, sizeof(headers->location));
+    } else if (is_named(field, "Raft-Error")) {
+        copy_value(field, headers->error_code, sizeof(headers->error_code));
+    } else if (is_named(field, "Raft-Outcome")) {
+        copy_value(field, headers->outcome, sizeof(headers->outcome));
     } else if (is_named(field, "Raft-Index")) {
         (void)response_headers_parse_number(field->value, field->value_bytes,
                                             10, &headers->index);

@@ -34,10 +34,12 @@ struct response_headers {
     /* The value of the X-Consul-Index header, or 0 if it is missing. */
     size_t consul_index;
     bool reports_staleness; /* X-Consul-LastContact is present */
-    /* The Content-Type and Location headers. Each is "" if the header is
-     * missing, too long, or not printable ASCII. */
+    /* The Content-Type, Location, Raft-Error and Raft-Outcome headers. Each is
+     * "" if the header is missing, too long, or not printable ASCII. */
     char type[96];
     char location[768];
+    char error_code[32];
+    char outcome[16];
 };
 
 /* Parses the response headers at the start of `text`. The output is valid only

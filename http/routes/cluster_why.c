@@ -183,7 +183,8 @@ static void write_why(struct http_request *request, FILE *out,
                   "{\"index\":\"%" PRIu64 "\",\"committed\":%s,\"reasons\":[",
                   report->index, committed ? "true" : "false");
     if (!view->ready) {
-        add_reason(report, no_rule, "not ready: %s", view->not_ready_reason);
+        add_reason(report, no_rule, "not ready: %s",
+                   error_explanation(view->not_ready_reason));
     }
     if (view->cluster_id != 0 && view->raft.leader_id == RAFT_NO_SERVER) {
         explain_no_leader(report);
@@ -241,8 +242,9 @@ int cluster_why_get(struct http_request *request)
     if (count > 1 || (count == 1 && (!response_headers_parse_number(
                                          value, bytes, 10, &index) ||
                                      index == 0))) {
-        return respond_error(
-            request, 400, "index must be the number of an entry, such as 12");
+        return respond_error_with(
+            request, ERR_INVALID_PARAMETER,
+            "index must be the number of an entry, such as 12");
     }
     cluster_copy_view(request, &view);
     if (view.ready && view.raft.role != RAFT_LEADER) {

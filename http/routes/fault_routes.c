@@ -35,9 +35,7 @@ static int forward_if_for_other(struct http_request *request)
     int status = 0;
 
     if (request->http->settings.lab == NULL && !request_is_read(request)) {
-        return respond_error(request, 404,
-                             "this raftd runs without --lab: restart it with "
-                             "--lab to enable fault injection");
+        return respond_error(request, ERR_LAB_DISABLED);
     }
     if (url_find_parameter(request->query, "at", &value, &bytes) == 0 ||
         mg_get_header(request->connection, "Raft-Forwarded") != NULL) {
@@ -46,9 +44,7 @@ static int forward_if_for_other(struct http_request *request)
     (void)snprintf(id, sizeof(id), "%.*s", (int)bytes, value);
     cluster_copy_view(request, &view);
     if (member_find(&view, id, &slot) != MEMBER_FOUND) {
-        return respond_error(request, 404,
-                             "at is the id of no member: the ?at= parameter "
-                             "must be a member id from GET /cluster");
+        return respond_error(request, ERR_UNKNOWN_LAB_MEMBER);
     }
     if (view.config.members[slot].id == view.raft.id) {
         return 0;
@@ -159,8 +155,8 @@ int lab_put(struct http_request *request)
         !read_number(json, "paused", 1, &paused) ||
         !read_number(json, "crash", 1, &crash) ||
         !read_cut(request, blocked_peers)) {
-        return respond_error(
-            request, 400,
+        return respond_error_with(
+            request, ERR_INVALID_BODY,
             "the body must be like "
             "{\"cut\":[\"node2\"],\"disk_ms\":200,\"paused\":false}. In that "
             "example, this server is disconnected from node2, has a disk delay "

@@ -25,14 +25,14 @@ int livez_get(struct http_request *request)
     return respond_text(request, 200, "ok\n");
 }
 
-static int respond_to_probe(struct http_request *request, const char *reason,
-                            const char *text)
+static int respond_to_probe(struct http_request *request, enum http_error error,
+                            const char *reason, const char *text)
 {
     if (reason[0] == 0) {
         return respond_text(request, 200, text);
     }
     request->error_format = ERROR_TEXT;
-    return respond_error(request, 503, reason);
+    return respond_error_with(request, error, reason);
 }
 
 int readyz_get(struct http_request *request)
@@ -40,7 +40,7 @@ int readyz_get(struct http_request *request)
     char reason[STATUS_REASON_BYTES];
 
     http_not_ready_reason(request->http, reason);
-    return respond_to_probe(request, reason, "ready\n");
+    return respond_to_probe(request, ERR_NOT_READY, reason, "ready\n");
 }
 
 int leaderz_get(struct http_request *request)
@@ -50,11 +50,14 @@ int leaderz_get(struct http_request *request)
 
     http_not_ready_reason(request->http, reason);
     cluster_copy_view(request, &view);
+    const enum http_error error =
+        reason[0] == 0 ? ERR_NOT_LEADER : ERR_NOT_READY;
+
     if (reason[0] == 0 && view.raft.role != RAFT_LEADER) {
         (void)snprintf(reason, sizeof(reason), "%s leads",
                        http_is_valid_address(view.leader_http)
                            ? view.leader_http
                            : "another server");
     }
-    return respond_to_probe(request, reason, "leads\n");
+    return respond_to_probe(request, error, reason, "leads\n");
 }

@@ -16,17 +16,14 @@ int key_decode(struct http_request *request, const char *from, size_t bytes,
     switch (url_decode(from, bytes, in_query, key->bytes, KV_MAX_KEY_BYTES,
                        &key->byte_count)) {
     case URL_BAD_ESCAPE:
-        return respond_error(
-            request, 400,
-            "a % in the key without two hexadecimal digits: the key's "
-            "percent-encoding is invalid; write a literal % as %25");
+        return respond_error(request, ERR_INVALID_KEY_ESCAPE);
     case URL_NUL:
-        return respond_error(request, 400,
-                             "a key cannot hold a zero byte (%00)");
+        return respond_error_with(request, ERR_INVALID_KEY,
+                                  "a key cannot hold a zero byte (%00)");
     case URL_TOO_LONG:
-        return respond_error(request,
-                             request->error_format == ERROR_CONSUL ? 400 : 413,
-                             "a key has at most 4096 bytes");
+        return request->error_format == ERROR_CONSUL
+                   ? respond_error_as(request, 400, ERR_KEY_TOO_LONG, "")
+                   : respond_error(request, ERR_KEY_TOO_LONG);
     case URL_OK:
         break;
     }
@@ -47,25 +44,14 @@ int key_check_limits(struct http_request *request,
                      const struct kv_operation *put)
 {
     const size_t max = request->http->settings.max_value_bytes;
-    char reason[96];
+    char limit[24];
 
     if (put->key_bytes > KV_MAX_KEY_BYTES) {
-        return respond_error(request, 413, "a key has at most 4096 bytes");
+        return respond_error(request, ERR_KEY_TOO_LONG);
     }
     if (put->value_bytes <= max) {
         return 0;
     }
-    (void)snprintf(reason, sizeof(reason),
-                   "a value has at most %zu bytes: raise the limit with raftd "
-                   "--max-value-bytes",
-                   max);
-    return respond_error(request, 413, reason);
-}
-
-int respond_not_utf8(struct http_request *request)
-{
-    return respond_error(request, 422,
-                         "the key or its value is not UTF-8 text, which JSON "
-                         "needs: to read the value as raw bytes, use "
-                         "/key?key=K, where K is the percent-encoded key");
+    (void)snprintf(limit, sizeof(limit), "%zu", max);
+    return respond_error_with(request, ERR_VALUE_TOO_LONG, limit);
 }

@@ -28,8 +28,4 @@ int key_from_path_suffix(struct http_request *request, struct key *key);
 int key_check_limits(struct http_request *request,
                      const struct kv_operation *put);
 
-/* Sends a 422 for a key or value that is not UTF-8 and so cannot be returned as
- * JSON. The message names a route that returns raw bytes. */
-int respond_not_utf8(struct http_request *request);
-
 #endif

@@ -122,10 +122,8 @@ void membership_change(struct http_request *request,
                                  .force = is_forced(request)},
         request->deadline_ns, result);
     if (result->outcome == REQUEST_UNKNOWN && result->reason[0] == 0) {
-        (void)snprintf(
-            result->reason, sizeof(result->reason),
-            "not done in time, it may go on: the membership change timed out, "
-            "but may still complete. Check GET /cluster; it is safe to retry");
+        error_format_message(ERR_CHANGE_TIMEOUT, "", result->reason,
+                             sizeof(result->reason));
     }
 }
 
@@ -170,13 +168,26 @@ enum member_lookup membership_find(struct http_request *request,
 
 /* ---- Adding or removing a single member ---------------------------------- */
 
-/* Rejects a request to add or remove a member with the HTTP status `status`.
- * Routes that imitate the third-party program raft-example always send 422
- * instead. */
-static int reject(struct http_request *request, int status, const char *reason)
+/* Rejects a request to add or remove a member. Routes that imitate the
+ * third-party program raft-example always send the status 422. */
+static int reject(struct http_request *request, enum http_error error,
+                  const char *reason)
 {
-    return respond_error(
-        request, request->error_format == ERROR_MESSAGE ? 422 : status, reason);
+    return request->error_format == ERROR_MESSAGE
+               ? respond_error_as(request, 422, error, reason)
+               : respond_error_with(request, error, reason);
+}
+
+/* Sends the 422 that raft-example's clients expect for a failed change. */
+static int respond_rejected(struct http_request *request,
+                            const struct request_result *result)
+{
+    struct http_response response = error_response(error_of_failure(result));
+
+    response.status = 422;
+    return response_send_error(request, &response,
+                               result->reason[0] != 0 ? result->reason
+                                                      : "nothing was changed");
 }
 
 static int respond_if_failed(struct http_request *request,
@@ -191,14 +202,12 @@ static int respond_if_failed(struct http_request *request,
         return respond_failure(request, result);
     }
     if (request->error_format == ERROR_JOIN) {
-        return respond_error(request, outcome == REQUEST_UNKNOWN ? 504 : 503,
-                             "");
+        return respond_error_as(request, outcome == REQUEST_UNKNOWN ? 504 : 503,
+                                error_of_failure(result), "");
     }
     return outcome == REQUEST_CONFLICT || outcome == REQUEST_UNREACHABLE ||
                    outcome == REQUEST_FAILED
-               ? respond_error(request, 422,
-                               result->reason[0] != 0 ? result->reason
-                                                      : "nothing was changed")
+               ? respond_rejected(request, result)
                : respond_failure(request, result);
 }
 
@@ -211,7 +220,7 @@ int membership_add(struct http_request *request, const char *name,
     const char *reason = membership_parse_member(name, raft, &member, text);
 
     if (reason != NULL) {
-        return reject(request, 400, reason);
+        return reject(request, ERR_INVALID_PARAMETER, reason);
     }
     membership_change(request, REQUEST_MEMBERS_ADD, &member, 1, &result);
     return respond_if_failed(request, &result);
@@ -243,7 +252,10 @@ int membership_remove(struct http_request *request, const char *name)
             membership_find(request, name, &member.id, &reason);
 
         if (found != MEMBER_FOUND) {
-            return reject(request, found == MEMBER_UNKNOWN ? 404 : 409, reason);
+            return reject(request,
+                          found == MEMBER_UNKNOWN ? ERR_UNKNOWN_MEMBER
+                                                  : ERR_AMBIGUOUS_MEMBER,
+                          reason);
         }
         membership_change(request, REQUEST_MEMBERS_REMOVE, &member, 1, &result);
     }

@@ -33,7 +33,11 @@ static int respond_not_done(struct http_request *request,
         return respond_outcome_unknown(request, "no answer from the leader");
     }
     if (result->outcome == REQUEST_UNKNOWN && params->type != REQUEST_WRITE) {
-        return respond_error(request, 504, "no answer in time");
+        return respond_error_with(request,
+                                  params->type == REQUEST_RENEW_SESSION
+                                      ? ERR_UNCONFIRMED
+                                      : ERR_READ_TIMEOUT,
+                                  "no answer in time");
     }
     return result->outcome == REQUEST_NOT_LEADER &&
                    request->error_format == ERROR_CONSUL
@@ -110,7 +114,7 @@ static int encode_and_submit(struct http_request *request,
     uint8_t *command = malloc(bytes);
 
     if (command == NULL) {
-        return respond_error(request, 503, "out of memory");
+        return respond_error(request, ERR_OUT_OF_MEMORY);
     }
     struct request_params params = {
         .type = REQUEST_WRITE, .command = command, .command_bytes = bytes};
@@ -161,11 +165,7 @@ int submit_command(struct http_request *request, struct kv_command command,
     if (request->idempotency_key != NULL &&
         !idempotency_key_parse(request->idempotency_key, &command.session,
                                &command.number)) {
-        return respond_error(
-            request, 400,
-            "Idempotency-Key is SESSION:NUMBER, with a session of PUT "
-            "/v1/session/create and a number from 1: the header is malformed. "
-            "Send a session id, a colon, and the write's sequence number");
+        return respond_error(request, ERR_INVALID_IDEMPOTENCY_KEY);
     }
     const int status = encode_and_submit(request, &command, &result);
 
@@ -175,16 +175,9 @@ int submit_command(struct http_request *request, struct kv_command command,
     *outcome = (struct kv_outcome){result.result, result.index};
     switch (result.result) {
     case KV_SESSION_ENDED:
-        return respond_error(
-            request, 409,
-            "the session of Idempotency-Key has ended: the session named in "
-            "that header no longer exists, so nothing was done. Create a new "
-            "session and use its id");
+        return respond_error(request, ERR_SESSION_ENDED);
     case KV_STALE_SEQUENCE:
-        return respond_error(request, 409,
-                             "this session has used a higher number since: the "
-                             "sequence number in the Idempotency-Key header is "
-                             "out of date, so the write was not applied now");
+        return respond_error(request, ERR_STALE_SEQUENCE);
     default:
         break;
     }

@@ -25,7 +25,7 @@ start_stranger 2
 request -XPUT "http://${http[1]}/cluster" -d "$(members_of 1 2)"
 same "who refuses is not joined" "$status" 502
 like "and it is said why" "$body" \
-    "*\"${raft[2]} was invited and stays blank: that server did not accept the request to join, so it was not added. If it has a --peers setting, check that this cluster's leader is listed there\"*"
+    "*\"${raft[2]} was invited and stays blank: ${raft[2]} did not accept the request to join, so it was not added. If it has a --peers setting, check that this cluster's leader is listed there\"*"
 wait_until 10 only_node_1 || fail "it stays a learner: $(members)"
 like "its own log says so" \
     "$(grep -c 'refused to join a cluster: .* is not listed in the --peers setting' "${log[2]}")" "[1-9]*"

@@ -29,7 +29,7 @@ for list in "$(members_of 1 2)" "$(members_of 1)"; do
     same "node 2 by another address: $body" "$status" 502
     echo "$body" >>"$work/refused"
 done
-like "twice in the list" "$(<"$work/refused")" "*\"$otherwise is a server that the list names already: remove the duplicate entry\"*"
+like "twice in the list" "$(<"$work/refused")" "*\"$otherwise is a server that the list names already: *"
 like "instead of the one it has" "$(<"$work/refused")" \
     "*\"at $otherwise is a member that has another address: \
 that server is already in the cluster under a different address. To move it, remove it first, then add it at its new address\"*"

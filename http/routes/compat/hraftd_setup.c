@@ -158,11 +158,7 @@ static int try_install_leader(const struct job *job)
     const int slot = setup_find_slot(&view, leader_of(job));
 
     if (slot < 0) {
-        return respond_error(
-            job->request, 409,
-            "all are voters, but the one that shall lead is known by another "
-            "address: the servers were added, but the requested leader's "
-            "address is not in the member list; see GET /cluster");
+        return respond_error(job->request, ERR_SETUP_LEADER_UNKNOWN);
     }
     return view.raft.leader_id == view.config.members[slot].id
                ? respond_empty(job->request, 200)
@@ -180,12 +176,7 @@ static int install_leader(const struct job *job)
              http_sleep_before_retry(job->request->http, until_ns));
     return status != 0
                ? status
-               : respond_error(
-                     job->request, 504,
-                     "all are voters, but the one that shall lead does not in "
-                     "time; it may yet: the servers were added, but the "
-                     "leadership transfer timed out and may still complete; "
-                     "GET /cluster shows the current leader");
+               : respond_error(job->request, ERR_SETUP_TRANSFER_TIMEOUT);
 }
 
 /* ---- The handlers -------------------------------------------------------- */

@@ -26,7 +26,7 @@ enum { PARAMETER_BYTES = 256 };
 static int read_parameter(struct http_request *request, const char *name,
                           char text[PARAMETER_BYTES])
 {
-    char reason[192] = "";
+    char reason[64];
     const char *value;
     size_t bytes;
     const size_t count =
@@ -36,18 +36,15 @@ static int read_parameter(struct http_request *request, const char *name,
 
     if (count > 1) {
         (void)snprintf(reason, sizeof(reason), "%s is given twice", name);
-    } else if (count == 1 &&
-               (url_decode(value, bytes, true, to, PARAMETER_BYTES - 1,
-                           &length) != URL_OK ||
-                !json_is_valid_utf8(to, length))) {
-        (void)snprintf(
-            reason, sizeof(reason),
-            "%s must be UTF-8 text of at most 255 bytes, with %%XX for what a "
-            "URL cannot hold: shorten or percent-encode this query parameter",
-            name);
+        return respond_error_with(request, ERR_INVALID_PARAMETER, reason);
+    }
+    if (count == 1 && (url_decode(value, bytes, true, to, PARAMETER_BYTES - 1,
+                                  &length) != URL_OK ||
+                       !json_is_valid_utf8(to, length))) {
+        return respond_error_with(request, ERR_UNENCODED_PARAMETER, name);
     }
     text[length] = 0;
-    return reason[0] == 0 ? 0 : respond_error(request, 400, reason);
+    return 0;
 }
 
 /* ---- Join ---------------------------------------------------------------- */
@@ -76,11 +73,12 @@ static int join_member(struct http_request *request, const cJSON *json)
 
     if (id == NULL || raft == NULL || http == NULL || *id == 0 || *raft == 0 ||
         *http == 0) {
-        return respond_error(request, 400,
-                             is_raftdb ? "id, httpAddr and raftAddr must be "
-                                         "strings that are not empty"
-                                       : "id and addr must be strings that are "
-                                         "not empty");
+        return respond_error_with(request, ERR_INVALID_BODY,
+                                  is_raftdb
+                                      ? "id, httpAddr and raftAddr must be "
+                                        "strings that are not empty"
+                                      : "id and addr must be strings that are "
+                                        "not empty");
     }
     return add(request, id, raft);
 }
@@ -97,8 +95,8 @@ static int join_leader(struct http_request *request, const cJSON *json)
                    leader != NULL && leader[0] == ':' ? "127.0.0.1" : "",
                    leader == NULL ? "" : leader);
     if (!http_is_own_address(request, address)) {
-        return respond_error(
-            request, 400,
+        return respond_error_with(
+            request, ERR_INVALID_BODY,
             "leaderAddr is not the address of this node: send the request to "
             "the HTTP address that you gave as leaderAddr");
     }
@@ -114,9 +112,10 @@ static int join_json(struct http_request *request, const cJSON *json)
     if (has(json, "leaderAddr")) {
         return join_leader(request, json);
     }
-    return respond_error(request, 400,
-                         "the body must have id and addr, or id, httpAddr and "
-                         "raftAddr: add the missing JSON fields");
+    return respond_error_with(
+        request, ERR_INVALID_BODY,
+        "the body must have id and addr, or id, httpAddr and "
+        "raftAddr: add the missing JSON fields");
 }
 
 int compat_join(struct http_request *request)
@@ -135,8 +134,8 @@ int compat_join(struct http_request *request)
         return add(request, id, addr);
     }
     if (request->body_bytes <= 0 && !request->chunked) {
-        return respond_error(
-            request, 400,
+        return respond_error_with(
+            request, ERR_INVALID_PARAMETER,
             "id or addr is missing: /join?id=NAME&addr=HOST:PORT");
     }
     status = body_read(request, BODY_JSON);
@@ -151,9 +150,10 @@ int compat_remove(struct http_request *request)
     int status = read_parameter(request, "id", id);
 
     if (status == 0) {
-        status = id[0] == 0 ? respond_error(request, 400,
-                                            "id is missing: /remove?id=NAME")
-                            : membership_remove(request, id);
+        status = id[0] == 0
+                     ? respond_error_with(request, ERR_INVALID_PARAMETER,
+                                          "id is missing: /remove?id=NAME")
+                     : membership_remove(request, id);
     }
     return status != 0 ? status : respond_empty(request, 200);
 }

@@ -205,14 +205,16 @@ static int change(struct http_request *request, bool joins)
     char message[64 + 2 * RAFT_MAX_ADDRESS_BYTES];
 
     if (id == NULL || id[0] == 0) {
-        return respond_error(request, 422,
-                             "error binding: the JSON field node_id must be a "
-                             "string that is not empty");
+        return respond_error_as(
+            request, 422, ERR_INVALID_BODY,
+            "error binding: the JSON field node_id must be a "
+            "string that is not empty");
     }
     if (joins && (address == NULL || address[0] == 0)) {
-        return respond_error(request, 422,
-                             "error binding: the JSON field raft_address must "
-                             "be a string that is not empty");
+        return respond_error_as(
+            request, 422, ERR_INVALID_BODY,
+            "error binding: the JSON field raft_address must "
+            "be a string that is not empty");
     }
     const int status = joins ? membership_add(request, id, address)
                              : membership_remove(request, id);

@@ -47,8 +47,9 @@ static void trim(struct key *key)
 static int check_key(struct http_request *request, struct key *key)
 {
     trim(key);
-    return key->byte_count == 0 ? respond_error(request, 422, "key is empty")
-                                : 0;
+    return key->byte_count == 0
+               ? respond_error_as(request, 422, ERR_INVALID_KEY, "key is empty")
+               : 0;
 }
 
 static int read_key(struct http_request *request, struct key *key)
@@ -59,10 +60,13 @@ static int read_key(struct http_request *request, struct key *key)
      * goes in the "detail" field, because clients expect an exact text in the
      * "error" field. */
     if (status == 0 && key->byte_count == 0 && request_is_read(request)) {
-        return respond_json(request, 422, CONTENT_TYPE_JSON_UTF8,
-                            json_object_of_strings("error", "key is empty",
-                                                   "detail", HINT_LIST_ALL_KEYS,
-                                                   NULL));
+        struct http_response response = error_response(ERR_INVALID_KEY);
+
+        response.status = 422;
+        return response_send_json(
+            request, &response, CONTENT_TYPE_JSON_UTF8,
+            json_object_of_strings("error", "key is empty", "detail",
+                                   HINT_LIST_ALL_KEYS, NULL));
     }
     return status != 0 ? status : check_key(request, key);
 }
@@ -127,7 +131,7 @@ static int respond_key_missing(struct http_request *request,
     (void)snprintf(reason, sizeof(reason),
                    "error getting key %s from storage: Key not found",
                    (const char *)key->bytes);
-    return respond_error(request, 422, reason);
+    return respond_error_as(request, 422, ERR_KEY_NOT_FOUND, reason);
 }
 
 int raft_example_store_get(struct http_request *request)
@@ -140,7 +144,7 @@ int raft_example_store_get(struct http_request *request)
         return status;
     }
     if (!json_is_valid_utf8(key.bytes, key.byte_count)) {
-        return respond_not_utf8(request);
+        return respond_error(request, ERR_NOT_UTF8);
     }
     status = read_barrier_from_query(request, &key, READ_LEVEL_STALE);
     if (status != 0) {
@@ -148,14 +152,14 @@ int raft_example_store_get(struct http_request *request)
     }
     switch (kv_get(request->http->kv, key.bytes, key.byte_count, &found)) {
     case KV_NO_MEMORY:
-        return respond_error(request, 503, "out of memory");
+        return respond_error(request, ERR_OUT_OF_MEMORY);
     case KV_MISSING:
         return respond_key_missing(request, &key);
     case KV_FOUND:
         break;
     }
     if (!json_is_valid_utf8(found.bytes, found.byte_count)) {
-        status = respond_not_utf8(request);
+        status = respond_error(request, ERR_NOT_UTF8);
     } else {
         const struct stored value = {found.tag, found.bytes, found.byte_count};
 
@@ -221,13 +225,13 @@ int raft_example_store_post(struct http_request *request)
     struct key key;
 
     if (text == NULL) {
-        return respond_error(
-            request, 422,
+        return respond_error_as(
+            request, 422, ERR_INVALID_BODY,
             "error binding: the JSON field \"key\" must be a string");
     }
     key.byte_count = strlen(text);
     if (key.byte_count > KV_MAX_KEY_BYTES) {
-        return respond_error(request, 413, "a key has at most 4096 bytes");
+        return respond_error(request, ERR_KEY_TOO_LONG);
     }
     memcpy(key.bytes, text, key.byte_count);
     int status = check_key(request, &key);
@@ -259,7 +263,7 @@ int raft_example_store_delete(struct http_request *request)
         return status;
     }
     if (!json_is_valid_utf8(key.bytes, key.byte_count)) {
-        return respond_not_utf8(request);
+        return respond_error(request, ERR_NOT_UTF8);
     }
     status = submit_write(request, &operation, 1, &index);
     return status != 0 ? status

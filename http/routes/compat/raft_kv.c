@@ -22,8 +22,9 @@ static int read_key(struct http_request *request, struct key *key)
     const int status = key_from_path_suffix(request, key);
 
     if (status == 0 && key->byte_count == 0) {
-        return respond_error(
-            request, 404, "the key is missing: /keys/K/; " HINT_LIST_ALL_KEYS);
+        return respond_error_as(
+            request, 404, ERR_INVALID_KEY,
+            "the key is missing: /keys/K/; " HINT_LIST_ALL_KEYS);
     }
     return status;
 }
@@ -59,13 +60,13 @@ int raft_kv_keys_get(struct http_request *request)
     }
     if (kv_get(request->http->kv, key.bytes, key.byte_count, &value) ==
         KV_NO_MEMORY) {
-        return respond_error(request, 503, "out of memory");
+        return respond_error(request, ERR_OUT_OF_MEMORY);
     }
     const char *text = value.bytes == NULL ? "" : (const char *)value.bytes;
 
     status = json_is_valid_utf8((const uint8_t *)text, value.byte_count)
                  ? respond_with_value(request, cJSON_CreateString(text), 0)
-                 : respond_not_utf8(request);
+                 : respond_error(request, ERR_NOT_UTF8);
     kv_value_free(&value);
     return status;
 }
@@ -106,8 +107,8 @@ int raft_kv_keys_post(struct http_request *request)
     const char *value = json_get_string(request->json, "value");
 
     return value == NULL
-               ? respond_error(request, 400,
-                               "the body must be {\"value\": a string}")
+               ? respond_error_with(request, ERR_INVALID_BODY,
+                                    "the body must be {\"value\": a string}")
                : put(request, &key, value);
 }
 
@@ -134,11 +135,11 @@ int raft_kv_keys_delete(struct http_request *request)
 int raft_kv_join_post(struct http_request *request)
 {
     const char *address = json_get_string(request->json, "address");
-    const int status = address == NULL
-                           ? respond_error(request, 400,
-                                           "the body must be {\"address\": a "
-                                           "string}")
-                           : membership_add(request, "", address);
+    const int status =
+        address == NULL ? respond_error_with(request, ERR_INVALID_BODY,
+                                             "the body must be {\"address\": a "
+                                             "string}")
+                        : membership_add(request, "", address);
 
     return status != 0 ? status
                        : respond_json(request, 200, CONTENT_TYPE_JSON,

@@ -59,7 +59,7 @@ int consul_number_param(struct http_request *request, const char *name,
     }
     (void)snprintf(reason, sizeof(reason),
                    "%s must be a number from 0 to 2^64 - 1", name);
-    return respond_error(request, 400, reason);
+    return respond_error_with(request, ERR_INVALID_PARAMETER, reason);
 }
 
 bool consul_parse_duration(const char *text, uint64_t *ns)
@@ -106,22 +106,17 @@ int consul_check_request(struct http_request *request)
 {
     static const struct {
         const char *name, *only;
-        int status;
-    } parameters[] = {{"dc", "dc1", 500},
-                      {"ns", "default", 400},
-                      {"partition", "default", 400}};
+        enum http_error error;
+    } parameters[] = {{"dc", "dc1", ERR_OTHER_DATACENTER},
+                      {"ns", "default", ERR_OTHER_NAMESPACE},
+                      {"partition", "default", ERR_OTHER_NAMESPACE}};
     struct consul_param value;
-    char reason[160];
 
     for (size_t i = 0; i < sizeof(parameters) / sizeof(parameters[0]); i++) {
         if (consul_find_param(request, parameters[i].name, &value) &&
             value.bytes > 0 && strcmp(value.text, parameters[i].only) != 0) {
-            (void)snprintf(
-                reason, sizeof(reason),
-                "the only %s here is %s: this server supports no other value "
-                "for that query parameter, so you can omit it",
-                parameters[i].name, parameters[i].only);
-            return respond_error(request, parameters[i].status, reason);
+            return respond_error_with(request, parameters[i].error,
+                                      parameters[i].name);
         }
     }
     return 0;
@@ -149,8 +144,8 @@ static int parse_blocking_query(struct http_request *request, uint64_t *index,
     }
     if (consul_find_param(request, "wait", &wait) && wait.bytes > 0 &&
         !consul_parse_duration(wait.text, &ns)) {
-        return respond_error(
-            request, 400,
+        return respond_error_with(
+            request, ERR_INVALID_PARAMETER,
             "wait must be a time with its unit, such as 30s or 5m");
     }
     ns = ns == 0 ? DEFAULT_WAIT_S * NS_PER_S : ns;
@@ -194,7 +189,8 @@ int consul_blocking_read(struct http_request *request,
         .range = range, .level = fallback, .barrier = read_barrier};
 
     if (stale && consistent) {
-        return respond_error(request, 400, "stale or consistent, not both");
+        return respond_error_with(request, ERR_INVALID_PARAMETER,
+                                  "stale or consistent, not both");
     }
     int status = range == NULL ? 0
                                : parse_blocking_query(request, &read.after,
@@ -239,13 +235,13 @@ int consul_unknown_route(struct http_request *request)
 
     (void)snprintf(word, sizeof(word), "/%.*s/", (int)strcspn(name, "/"), name);
     if (strcmp(word, "/acl/") == 0) {
-        return respond_error(request, 401, "ACL support disabled");
+        return respond_error(request, ERR_NO_CONSUL_ACL);
     }
     if (strstr(unsupported, word) != NULL) {
-        return respond_error(request, 501,
-                             "this server keeps keys and sessions: no other "
-                             "part of the Consul API is supported");
+        return respond_error(request, ERR_NO_CONSUL_ROUTE);
     }
-    return response_send(
-        request, &(struct http_response){.status = 404, .consul_index = 1});
+    struct http_response response = error_response(ERR_UNKNOWN_PATH);
+
+    response.consul_index = 1;
+    return response_send(request, &response);
 }

@@ -43,15 +43,14 @@ static int respond_locked(struct http_request *request,
     static const char data[] =
         "{\"Info\":\"this key holds data, and no lock: locking this key would "
         "overwrite its value; choose an unused key\"}";
+    const bool is_lock = held->flags == IS_A_LOCK;
+    struct http_response response =
+        error_response(is_lock ? ERR_LOCKED : ERR_NOT_A_LOCK);
 
-    return held->flags != IS_A_LOCK
-               ? response_send(
-                     request,
-                     &(struct http_response){409, CONTENT_TYPE_JSON, data,
-                                             .body_bytes = sizeof data - 1})
-               : response_send(request, &(struct http_response){
-                                            423, CONTENT_TYPE_JSON, held->bytes,
-                                            .body_bytes = held->byte_count});
+    response.content_type = CONTENT_TYPE_JSON;
+    response.body = is_lock ? (const void *)held->bytes : data;
+    response.body_bytes = is_lock ? held->byte_count : sizeof data - 1;
+    return response_send(request, &response);
 }
 
 /* Makes one attempt to lock or unlock. Returns the status of the response that
@@ -80,7 +79,7 @@ static int try_once(struct http_request *request, struct kv_operation op,
          memcmp(body->bytes, held.bytes, held.byte_count) == 0);
 
     if (found == KV_NO_MEMORY) {
-        status = respond_error(request, 503, "out of memory");
+        status = respond_error(request, ERR_OUT_OF_MEMORY);
     } else if (found == KV_FOUND &&
                (held.flags != IS_A_LOCK ||
                 !(is_holder(body, &held) || (!locks && may_unlock)))) {

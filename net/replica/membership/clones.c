@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "net/replica/membership/clone_id.h"
+#include "net/replica/openings.h"
 #include "net/replica/server.h"
 
 enum {
@@ -108,7 +109,7 @@ static void warn(struct server *server)
     server->clones.warned = true;
     (void)clones_must_yield(server, reason, sizeof reason);
     log_begin(&line, LOG_WARN, "rejecting all requests");
-    log_text(&line, "why", reason);
+    log_text(&line, "why", reason_explanation(reason));
     log_id(&line, "other_cluster", server->clones.first.cluster_id);
     log_end(&line);
 }
@@ -185,18 +186,20 @@ bool clones_must_yield(const struct server *server, char *reason, size_t bytes)
     if (has_conflicting_writes(server)) {
         snprintf(reason, bytes,
                  "%.90s has a cluster made of the same data, and only one may "
-                 "go on: restoring the data twice created two clusters. To "
-                 "keep the other cluster, empty this server's data directory. "
-                 "To keep this cluster, empty the other server's data "
-                 "directory and restart this server",
-                 clones->first.http);
+                 "go on: the same data was restored here and at %.90s. To "
+                 "keep that cluster, empty this server's data directory. "
+                 "To keep this one, empty the other server's and restart "
+                 "this server",
+                 clones->first.http, clones->first.http);
     } else if (clones->must_yield) {
-        snprintf(reason, bytes,
-                 "it joins the cluster of %.90s, made of the same data: only "
-                 "one restored cluster may remain, so this server is waiting "
-                 "to be added there%s%s. If that cluster is permanently gone, "
-                 "restart this server to stop waiting",
-                 clones->first.http, *rejection == '\0' ? "" : ": ", rejection);
+        snprintf(
+            reason, bytes,
+            "it joins the cluster of %.90s, made of the same data: only "
+            "one restored cluster may remain, so this server is waiting "
+            "to be added at %.90s%s%s. If that cluster is permanently gone, "
+            "restart this server to stop waiting",
+            clones->first.http, clones->first.http,
+            *rejection == '\0' ? "" : ": ", rejection);
     }
     return clones->must_yield;
 }

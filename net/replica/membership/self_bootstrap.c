@@ -15,6 +15,7 @@
  * warning. */
 #include <stdio.h>
 
+#include "net/replica/openings.h"
 #include "net/replica/server.h"
 
 enum {
@@ -66,12 +67,13 @@ bool self_bootstrap_must_yield(const struct server *server, char *reason,
     const char *const join_flag = server->options->advice->join_flag;
 
     if (join_flag == NULL) {
-        snprintf(reason, bytes,
-                 "a member of another cluster, at %s, looks for the server "
-                 "that was here: that cluster lists this server's address as a "
-                 "member. %s. If that cluster is obsolete, stop its servers",
-                 self_bootstrap->expected_by.raft_address,
-                 server->options->advice->to_add);
+        snprintf(
+            reason, bytes,
+            "a member of another cluster, at %s, looks for the server "
+            "that was here: another cluster lists this server's address as a "
+            "member. %s. If that cluster is obsolete, stop its servers",
+            self_bootstrap->expected_by.raft_address,
+            server->options->advice->to_add);
         return true;
     }
     if (*join == '\0') {
@@ -114,7 +116,7 @@ void self_bootstrap_on_expected(struct server *server,
                   ? "rejecting all requests"
                   : "a server from a different cluster has mistaken this "
                     "server for one of that cluster's members");
-    log_text(&line, "why", reason);
+    log_text(&line, "why", reason_explanation(reason));
     log_text(&line, "sought_by", by->raft_address);
     log_end(&line);
 }

@@ -95,7 +95,7 @@ PAIR_TEST(a_write_is_not_asked_again, pair)
                      "Content-Length: 1\r\n\r\n1");
 
     follow(pair, pair->leader);
-    expect(&frozen, 500, "the change may or may not happen");
+    expect(&frozen, 500, "it may or may not happen");
     t_u64_eq(pair->leader->call_count, 0);
 }
 
@@ -120,7 +120,7 @@ static void write_numbered(struct http_pair *pair, bool is_second_there)
         expect(&frozen, 200, "true");
     } else {
         http_pair_follow(pair->follower, "127.0.0.1:1");
-        expect(&frozen, 500, "the change may or may not happen");
+        expect(&frozen, 500, "it may or may not happen");
     }
 }
 

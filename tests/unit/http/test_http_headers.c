@@ -254,15 +254,16 @@ HTTP_TEST_AS(a_refused_head_is_told_why, f, setup)
          "characters"},
         {400, POST "Idempotency-Key: a:0\r\nContent-Length: 23\r\n\r\n" BODY,
          "Idempotency-Key is SESSION:NUMBER, with a session of PUT "
-         "/v1/session/create and a number from 1: the header is malformed. "
+         "/v1/session/create and a number from 1: the Idempotency-Key header "
+         "is malformed. "
          "Send a session id, a colon, and the write's sequence number"},
         {409,
          POST "Idempotency-Key: "
               "00000000-0000-8000-8000-00000000000a:1\r\nContent-Length: "
               "23\r\n\r\n" BODY,
-         "the session of Idempotency-Key has ended: the session named in that "
-         "header no longer exists, so nothing was done. Create a new session "
-         "and use its id"},
+         "the session of Idempotency-Key has ended: the session named in the "
+         "Idempotency-Key header no longer exists, so nothing was done. Create "
+         "a new session and use its id"},
         {405, "PUT /key/a" LOCAL "Content-Length: 0\r\n\r\n",
          "allowed here: GET, HEAD, DELETE; to write, POST /key"},
         {404, "GET /nothing" LOCAL "\r\n",

@@ -24,6 +24,10 @@ struct step {
     const char *body;
 };
 
+/* Header lines for the server's error responses. Without any, it imitates a
+ * release that sends no error codes. */
+static const char *error_headers = "";
+
 struct server {
     int listen_fd;
     int stop[2];             /* a pipe, closed when raftctl has returned */
@@ -71,9 +75,10 @@ static void respond(struct server *server, int fd)
     }
     if (step.status != 0) {
         dprintf(fd,
-                "HTTP/1.1 %d X\r\nX-Consul-Index: 9\r\n"
+                "HTTP/1.1 %d X\r\nX-Consul-Index: 9\r\n%s"
                 "Content-Length: %zu\r\n\r\n%s",
-                step.status, strlen(step.body), step.body);
+                step.status, step.status >= 300 ? error_headers : "",
+                strlen(step.body), step.body);
     }
     (void)fclose(in);
 }
@@ -137,6 +142,23 @@ TEST(a_write_without_a_session_is_not_repeated_if_its_outcome_is_unknown)
     assert_int_equal(run(put, NULL, "put", "k", "v"), CTL_OUTCOME_UNKNOWN);
     assert_int_equal(run(delete, NULL, "delete", "k", "--recurse"),
                      CTL_OUTCOME_UNKNOWN);
+}
+
+TEST(outcome_header_marks_a_write_as_unknown_whatever_the_text_says)
+{
+    static const struct step script[] = {
+        {"GET /v1/session/info/", 200, "[]"},
+        {"PUT /v1/session/create", 200, "{\"ID\":\"abc\"}"},
+        {"PUT /v1/kv/", 500, "a reworded explanation"},
+        {"PUT /v1/kv/", 409, "the session has ended"},
+        {"PUT /v1/session/destroy/", 200, "true"},
+        {0}};
+
+    error_headers = "Raft-Outcome: unknown\r\n";
+    const int status = run(script, NULL, "put", "k", "v");
+
+    error_headers = "";
+    assert_int_equal(status, CTL_OUTCOME_UNKNOWN);
 }
 
 TEST(a_write_without_a_session_is_not_repeated_after_a_gateway_timeout)

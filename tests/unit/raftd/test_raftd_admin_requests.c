@@ -67,7 +67,8 @@ static const struct {
       .members = twice,
       .member_count = 2},
      REQUEST_CONFLICT,
-     "localhost:2 is a server that the list names already: remove the "
+     "localhost:2 is a server that the list names already: the member list has "
+     "a server twice; remove the "
      "duplicate entry"},
 };
 

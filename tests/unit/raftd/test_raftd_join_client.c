@@ -133,18 +133,22 @@ TEST_AROUND(he_is_asked_as_raft_example_is, set_up, tear_down)
     assert_string_equal(heard, head);
 }
 
-#define STAYS                                                                \
-    "raftd-2.raftd.default.svc.cluster.local:9081 has a cluster of its own " \
-    "and stays in it: that server refused to join. To add it, restart it "   \
-    "with an empty data directory"
+#define STAYS_OPENING "raftd-2:9081 has a cluster of its own and stays in it: "
+#define STAYS_EXPLANATION                                                     \
+    "raftd-2.raftd.default.svc.cluster.local:9081 belongs to another "        \
+    "cluster, and refused to join. To add it, restart it with an empty data " \
+    "directory"
 
-TEST_AROUND(a_long_reason_is_kept_to_its_end, set_up, tear_down)
+TEST_AROUND(long_rejection_is_logged_whole_but_without_its_opening, set_up,
+            tear_down)
 {
     assert_int_equal(join_client_start(&join_client), 0);
-    answer_text(HEAD("502 x") "{\"error\":\"" STAYS "\"}");
+    answer_text(HEAD("502 x") "{\"error\":\"" STAYS_OPENING STAYS_EXPLANATION
+                              "\"}");
     asked_again_after(1);
-    assert_string_equal(join_client.reasons[0],
-                        "that server responded with status 502: " STAYS);
+    assert_string_equal(
+        join_client.reasons[0],
+        "that server responded with status 502: " STAYS_EXPLANATION);
 }
 
 /* The same place under two names. */

@@ -1,0 +1,178 @@
+/* SPDX-License-Identifier: MIT
+ *
+ * test_http_errors.c - the table of HTTP errors, and what clients conclude from
+ * it. test_http_answers.c checks the code and outcome of each route's errors.
+ */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "http/errors.h"
+#include "tests/t.h"
+#include "tests/unit/common/golden.h"
+#include "tests/unit/http/http_client.h"
+#include "tests/unit/http/http_fixture.h"
+
+static const char *message_of(enum http_error error, const char *detail)
+{
+    static char text[512];
+
+    error_format_message(error, detail, text, sizeof text);
+    return text;
+}
+
+/* Released lines of errors.table must never change; new errors add lines. */
+TEST(codes_statuses_and_openings_stay_as_released)
+{
+    char *text = NULL;
+    size_t bytes;
+    FILE *out = open_memstream(&text, &bytes);
+
+    for (int error = ERR_NONE + 1; error < ERR_COUNT; error++) {
+        const struct error_definition *row = error_definition(error);
+        const char *message = message_of(error, "{}");
+
+        fprintf(out, "%s %d %s %.*s\n", row->code, row->status,
+                error_outcome_name(row->outcome), (int)strcspn(message, ":"),
+                message);
+    }
+    (void)fclose(out);
+    assert_golden_file("tests/text/http/errors.table", text);
+    free(text);
+}
+
+TEST(errors_with_the_same_code_have_the_same_outcome)
+{
+    for (int a = ERR_NONE + 1; a < ERR_COUNT; a++) {
+        for (int b = ERR_NONE + 1; b < a; b++) {
+            const struct error_definition *one = error_definition(a);
+            const struct error_definition *other = error_definition(b);
+
+            if (strcmp(one->code, other->code) == 0) {
+                assert_int_equal(one->outcome, other->outcome);
+            }
+        }
+    }
+}
+
+TEST(explanation_leaves_out_every_opening_of_the_table)
+{
+    for (int error = ERR_NONE + 1; error < ERR_COUNT; error++) {
+        const char *message = message_of(error, "detail");
+
+        assert_string_equal(error_explanation(message),
+                            error_definition(error)->opening == NULL
+                                ? message
+                                : strstr(message, ": ") + strlen(": "));
+    }
+}
+
+TEST(explanation_leaves_out_the_openings_of_the_event_loop)
+{
+    assert_string_equal(
+        error_explanation("n3:9083 was invited and stays blank: it refused"),
+        "it refused");
+    assert_string_equal(
+        error_explanation("node is not the leader: blank: waiting because x"),
+        "waiting because x");
+    assert_string_equal(error_explanation("blanket: not an opening"),
+                        "blanket: not an opening");
+}
+
+TEST(detail_is_inserted_as_it_is_and_truncated_to_fit)
+{
+    char text[20];
+
+    assert_string_equal(message_of(ERR_INVALID_SESSION, "{}%s"),
+                        "invalid session \"{}%s\"");
+    error_format_message(ERR_INVALID_SESSION, "abcdef", text, sizeof text);
+    assert_string_equal(text, "invalid session \"ab");
+}
+
+TEST(outcome_header_overrides_status_and_text)
+{
+    assert_int_equal(
+        error_outcome_of("not-executed", 500, "it may or may not happen"),
+        OUTCOME_NOT_EXECUTED);
+    assert_int_equal(error_outcome_of("unknown", 409, ""), OUTCOME_UNKNOWN);
+    assert_int_equal(error_outcome_of("executed", 500, ""), OUTCOME_EXECUTED);
+    assert_int_equal(error_outcome_of("a-later-value", 400, ""),
+                     OUTCOME_UNKNOWN);
+}
+
+TEST(outcome_from_an_older_server_follows_from_status_and_text)
+{
+    static const struct {
+        int status;
+        enum error_outcome outcome;
+        const char *body;
+    } cases[] = {
+        {500, OUTCOME_UNKNOWN, "no answer in time: it may or may not happen"},
+        {500, OUTCOME_UNKNOWN, "timeout: the change may or may not happen"},
+        {504, OUTCOME_UNKNOWN, "not done in time"},
+        {500, OUTCOME_EXECUTED, "it is done, but there is no memory"},
+        {500, OUTCOME_NOT_EXECUTED, "too busy: nothing was done"},
+        {503, OUTCOME_NOT_EXECUTED, "node is not the leader"},
+        {400, OUTCOME_NOT_EXECUTED, "the key \"may or may not happen\""}};
+
+    for (size_t i = 0; i < T_COUNT(cases); i++) {
+        assert_int_equal(error_outcome_of("", cases[i].status, cases[i].body),
+                         cases[i].outcome);
+    }
+}
+
+/* ---- The phrases that docs/consistency.md quotes, in real responses ------ */
+
+static void assert_header(const struct http_client_response *reply,
+                          const char *name, const char *expected)
+{
+    char value[64];
+
+    assert_non_null(
+        http_client_response_header(reply, name, value, sizeof value));
+    assert_string_equal(value, expected);
+}
+
+TEST(unconfirmed_v1_write_has_the_documented_phrase)
+{
+    struct http_fixture *f = http_fixture_start(&(struct http_settings){0});
+    const struct request_result results[] = {
+        {.outcome = REQUEST_UNKNOWN},
+        {.outcome = REQUEST_UNKNOWN, .reason = "a reason of the event loop"}};
+
+    for (size_t i = 0; i < T_COUNT(results); i++) {
+        http_fixture_script(f, &results[i], NULL);
+        struct http_client_response reply =
+            http_client_request(f->port, "PUT", "/v1/kv/k", "v");
+
+        assert_int_equal(reply.status, 500);
+        assert_non_null(strstr((char *)reply.body, "it may or may not happen"));
+        assert_header(&reply, "Raft-Error", "unconfirmed");
+        assert_header(&reply, "Raft-Outcome", "unknown");
+        http_client_response_free(&reply);
+    }
+    http_fixture_stop(f);
+}
+
+static void *fail_to_allocate(size_t bytes)
+{
+    (void)bytes;
+    return NULL;
+}
+
+TEST(write_without_memory_for_its_response_is_reported_as_executed)
+{
+    /* The hooks are set while no server thread runs. */
+    cJSON_InitHooks(&(cJSON_Hooks){fail_to_allocate, free});
+    struct http_fixture *f = http_fixture_start(&(struct http_settings){0});
+    struct http_client_response reply =
+        http_client_request(f->port, "DELETE", "/keys/k", NULL);
+
+    http_fixture_stop(f);
+    cJSON_InitHooks(NULL);
+    assert_int_equal(reply.status, 504);
+    assert_memory_equal(reply.body, "it is done", strlen("it is done"));
+    assert_header(&reply, "Raft-Error", "response_lost");
+    assert_header(&reply, "Raft-Outcome", "executed");
+    http_client_response_free(&reply);
+}
