@@ -3,6 +3,7 @@
 # that they are caught.
 #   mutants.sh check          checks that each applies and is in docs/mutants.md
 #   mutants.sh kill [N...]    builds each, and expects its tests and scenarios to fail
+#   mutants.sh server         the same for the bugs of tests/mutants/server/
 #   mutants.sh search [N...]  looks for each by random simulation and model checking
 #   mutants.sh random N...    uses only random simulation
 #   mutants.sh explore N...   uses only model checking
@@ -115,6 +116,27 @@ kill_one() { # mutant
     done
 }
 
+# Some tests of the server include the file that they test, to replace the clock
+# or the network. So a test is compiled again with the mutated file first on its
+# include path. The mutated object is in an archive, which such a test leaves unused.
+kill_server_mutant() { # mutant
+    compile_mutant "$1"
+    ar rcs "$directory/mutant.a" "$directory/mutant.o"
+    field "$1" killed-by >"$directory/killers"
+    while read -r program names; do
+        $COMPILE -O0 -iquote "$directory" -c -o "$directory/$program.o" \
+            tests/unit/*/"$program.c" || give_up "$1" "$program does not compile"
+        # shellcheck disable=SC2086 # lists of words
+        $LINKER -o "$directory/$program" "$directory/$program.o" \
+            "$directory/mutant.a" $TEST_LIBRARIES ||
+            give_up "$1" "$program cannot be linked"
+        for name in $names; do
+            kill_by_test "$1" "$program" "$name"
+        done
+    done <"$directory/killers"
+    echo "  $(number_of "$1")  dies: $(field "$1" says)"
+}
+
 # ---- Searching --------------------------------------------------------------
 
 # Small worlds, so that all mutants can be looked for in minutes; and before them
@@ -208,12 +230,11 @@ chosen() { # N...
     done
 }
 
-each_in_parallel() { # what N...
+each_in_parallel() { # what; reads the mutants from standard input
     what=$1
-    shift
     mkdir -p "$work"
     rm -f "$work"/*/survives
-    chosen "$@" >"$work/list"
+    cat >"$work/list"
     start=$(date +%s)
     xargs -n 1 -P "$(getconf _NPROCESSORS_ONLN)" bash "$0" "$what" \
         <"$work/list" || true
@@ -228,23 +249,27 @@ check) sh tests/check/mutants_check.sh check ;;
 write) sh tests/check/mutants_check.sh write ;;
 kill)
     shift
-    each_in_parallel --kill-one "$@"
+    mutants=$(chosen "$@")
+    each_in_parallel --kill-one <<<"$mutants"
     sh tests/check/mutants_check.sh write
     ;;
+server) server_mutants | each_in_parallel --kill-server ;;
 search | random | explore)
     how=$1
     shift
     rm -f "$work"/*/found
-    each_in_parallel "--$how-one" "$@"
+    mutants=$(chosen "$@")
+    each_in_parallel "--$how-one" <<<"$mutants"
     keep_what_was_found
     sh tests/check/mutants_check.sh write
     ;;
 --kill-one) kill_one "$2" ;;
+--kill-server) kill_server_mutant "$2" ;;
 --search-one) search_one "$2" random explore ;;
 --random-one) search_one "$2" random ;;
 --explore-one) search_one "$2" explore ;;
 *)
-    echo "mutants: check, kill, search, random, explore or write" >&2
+    echo "mutants: check, kill, server, search, random, explore or write" >&2
     exit 1
     ;;
 esac

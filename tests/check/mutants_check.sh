@@ -29,6 +29,9 @@ lines() { # field: of all mutants
     echo "mutants: mutants_apply.awk writes other lines than it is told" >&2
     status=1
 }
+for mutant in $(server_mutants); do
+    mutate "$mutant" >/dev/null || status=1
+done
 [ "$status" -eq 0 ] || exit 1
 
 # A search that does not find these is worth nothing.

@@ -8,6 +8,12 @@ all_mutants() {
     find tests/mutants -name 'm[0-9][0-9]-*.mut' | sort
 }
 
+# The bugs in the server around the core. They are not part of the bug hunt, and have
+# only the fields says, file, find, replace and killed-by.
+server_mutants() {
+    find tests/mutants/server -name '*.mut' | sort
+}
+
 # m11-old-terms-are-counted.mut -> m11
 number_of() { # mutant
     basename "$1" | cut -d - -f 1
