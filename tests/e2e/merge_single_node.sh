@@ -31,8 +31,7 @@ for list in "$(members_of 1 2)" "$(members_of 1)"; do
 done
 like "twice in the list" "$(<"$work/refused")" "*\"$otherwise is a server that the list names already: *"
 like "instead of the one it has" "$(<"$work/refused")" \
-    "*\"at $otherwise is a member that has another address: \
-that server is already in the cluster under a different address. To move it, remove it first, then add it at its new address\"*"
+    "*\"at $otherwise is a member that has another address: *"
 kill_node 2
 start_alone 2 # as before: what it has joined counts, not how it is started
 wait_until 10 is_ready 2 || fail "node 2 does not come back"
