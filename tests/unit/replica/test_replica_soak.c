@@ -1,15 +1,17 @@
 /* SPDX-License-Identifier: MIT
  *
- * test_replica_soak.c - kills server processes under non-blocking load. No
- * completed write may be lost, and each begun call must get exactly one event.
+ * test_replica_soak.c - kills and pauses server processes under non-blocking
+ * load. Each begun call must get exactly one event, and its outcome must be
+ * true: a write that is done is never lost, and one that is not done is never
+ * applied.
  *
  * Each of three processes runs a server and many clients, and each client has
  * one call in flight. The clients record their results in a ledger in shared
- * memory, which survives the kills. Every write repeats what its client was
- * last told, so apply() can check that on every server.
+ * memory, which survives the kills, and apply() checks them on every server.
  *
  * The test makes one round of each kind of restart. With SOAK_SECONDS in the
- * environment, it continues for that long under a heavier load (`make soak`).
+ * environment, it continues for that long, under a heavier load and with pauses
+ * too (`make soak`).
  */
 #include <poll.h>
 #include <signal.h>
@@ -31,7 +33,8 @@ enum {
     CLIENTS_PER_SERVER = 1100,
     SHORT_RUN_CLIENTS = 50, /* how many of those a short run uses */
     CLIENTS = SERVERS * CLIENTS_PER_SERVER,
-    READ_EVERY = 8, /* one call in so many is a read */
+    READ_EVERY = 8,  /* one call in so many is a read */
+    REMEMBERED = 64, /* how many of a client's writes the ledger keeps */
     TIMEOUT_MS = 5000
 };
 
@@ -49,9 +52,15 @@ enum order {
 };
 
 static struct ledger {
-    /* The sequence numbers of each client's last write of each kind. */
     struct {
-        atomic_uint begun, done, not_done;
+        atomic_uint begun, done; /* the sequence numbers of the last writes */
+        /* The fate of each recent write, at its sequence number % REMEMBERED.
+         * An outcome can be reported before or after the write is applied, so
+         * each side records its own field and then checks the other. */
+        struct fate {
+            atomic_uint not_done;     /* the sequence number, if reported so */
+            _Atomic uint64_t applied; /* sequence number << 32 | log index */
+        } fates[REMEMBERED];
     } clients[CLIENTS];
     struct {
         atomic_uint order, writes_done;
@@ -76,8 +85,23 @@ struct state {
 };
 
 struct command {
-    unsigned client, sequence, last_done, last_not_done;
+    unsigned client, sequence, last_done;
 };
+
+static struct fate *fate_of(const struct command *command)
+{
+    return &ledger->clients[command->client]
+                .fates[command->sequence % REMEMBERED];
+}
+
+static void require_true_outcome(const struct command *command)
+{
+    const struct fate *fate = fate_of(command);
+
+    require(fate->not_done != command->sequence ||
+                fate->applied >> 32 != command->sequence,
+            "a write was applied although it was reported as not done");
+}
 
 static void apply(void *state, const struct replica_write *write, char *answer)
 {
@@ -85,11 +109,15 @@ static void apply(void *state, const struct replica_write *write, char *answer)
 
     memcpy(&command, write->bytes, sizeof command);
     unsigned *applied = &((struct state *)state)->applied[command.client];
+    const uint64_t now =
+        (uint64_t)command.sequence << 32 | (uint32_t)write->index;
+    const uint64_t before = atomic_exchange(&fate_of(&command)->applied, now);
 
     require(*applied >= command.last_done, "a completed write was lost");
-    require(*applied != command.sequence, "a write was applied twice");
-    require(*applied == 0 || *applied != command.last_not_done,
-            "a write was applied although it was reported as not done");
+    require(*applied != command.sequence &&
+                (before >> 32 != command.sequence || before == now),
+            "a write was applied twice");
+    require_true_outcome(&command);
     /* A write whose result was unknown may arrive after its successor. */
     if (command.sequence > *applied) {
         *applied = command.sequence;
@@ -107,12 +135,14 @@ struct client {
     unsigned call_count;
     enum replica_event_type awaited; /* 0 if no call is in flight */
     struct command command;          /* the write in flight */
+    uint64_t begun_ns;
     /* The read in flight must see this write of a client on another server. */
     unsigned other_id, other_done;
 };
 
 static struct replica *replica;
 static unsigned in_flight;
+static bool is_stopped;
 
 static unsigned applied_of(unsigned client_id)
 {
@@ -134,11 +164,11 @@ static void begin_call(struct client *client)
         has_begun = replica_begin_read(replica, client);
     } else {
         client->awaited = REPLICA_EVENT_WRITE;
-        client->command = (struct command){
-            .client = client->id,
-            .sequence = ++ledger->clients[client->id].begun,
-            .last_done = ledger->clients[client->id].done,
-            .last_not_done = ledger->clients[client->id].not_done};
+        client->command =
+            (struct command){.client = client->id,
+                             .sequence = ++ledger->clients[client->id].begun,
+                             .last_done = ledger->clients[client->id].done};
+        client->begun_ns = net_clock_ns();
         has_begun = replica_begin_write(replica, &client->command,
                                         sizeof client->command, client);
     }
@@ -167,10 +197,16 @@ static void end_call(int server, const struct replica_event *event)
         require(memcmp(event->answer, &client->command,
                        sizeof client->command) == 0,
                 "a write got the answer to another write");
+        /* replica.h allows replica_peek() these two exceptions. */
+        require(applied_of(client->id) >= client->command.sequence ||
+                    is_stopped ||
+                    net_clock_ns() - client->begun_ns >= TIMEOUT_MS * NS_PER_MS,
+                "replica_peek() missed a write that was done on this server");
         ledger->clients[client->id].done = client->command.sequence;
         ledger->servers[server].writes_done++;
     } else if (event->result == REPLICA_NOT_DONE) {
-        ledger->clients[client->id].not_done = client->command.sequence;
+        fate_of(&client->command)->not_done = client->command.sequence;
+        require_true_outcome(&client->command);
     }
 }
 
@@ -244,6 +280,7 @@ static void run_server(int server, pid_t parent)
         (void)poll(&watched, 1, 20);
     }
     replica_stop(replica);
+    is_stopped = true;
     while (handle_event(server, false)) {
     }
     require(in_flight == 0, "a call got no event");
@@ -366,6 +403,27 @@ static void restart(enum round round)
     }
 }
 
+/* Pauses the leader, a follower or both. A third of the pauses outlast the
+ * calls' timeout. */
+static void pause_servers(void)
+{
+    const int leader = await_leader();
+    const pid_t both[] = {pids[leader], pids[(leader + 1) % SERVERS]};
+    const uint64_t which = 1 + random_bits() % 3; /* a bit for each */
+
+    for (unsigned i = 0; i < 2; i++) {
+        if ((which >> i & 1) != 0) {
+            assert_int_equal(kill(both[i], SIGSTOP), 0);
+        }
+    }
+    (void)poll(NULL, 0,
+               (int)(random_bits() % 1000) +
+                   (random_bits() % 3 == 0 ? TIMEOUT_MS : 0));
+    for (unsigned i = 0; i < 2; i++) {
+        assert_int_equal(kill(both[i], SIGCONT), 0);
+    }
+}
+
 static int set_up(void **state)
 {
     FILE *file = tmpfile();
@@ -409,6 +467,10 @@ TEST_AROUND(kills_lose_no_completed_write_and_each_call_gets_one_event, set_up,
         (void)poll(NULL, 0, (int)(random_bits() % 100));
         restart((enum round)(rounds++ % ROUND_KINDS));
         await_progress_everywhere();
+        if (seconds != NULL && rounds % ROUND_KINDS == 0) {
+            pause_servers();
+            await_progress_everywhere();
+        }
     }
     for (int i = 0; i < SERVERS; i++) {
         ledger->servers[i].order = ORDER_FINISH;

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: MIT
 #
-# mutants.sh - checks that linear.sh detects the bugs that the given mutant files
+# mutants.sh - checks that `robustness.sh linear` detects the bugs that the given mutant files
 # plant in the server.
 #   mutants.sh FILE...
 # Environment, set by tests/tests.mk: B, COMPILE, LINKER, SERVER.
@@ -21,11 +21,11 @@ for mutant in "$@"; do
     # shellcheck disable=SC2086
     $LINKER -o "$directory/raftd" "$directory/mutant.o" $SERVER
     echo "$(basename "$mutant" .mut): $(field "$mutant" says)"
-    if SECONDS_OF_LINEAR=60 RAFTD=$directory/raftd tests/e2e/linearizability/linear.sh \
+    if RAFTD=$directory/raftd tests/e2e/robustness/robustness.sh linear 60 \
         >"$directory/output" 2>&1; then
         survivors=$((survivors + 1))
         echo "  NOT NOTICED"
-    elif ! grep -A 7 'NOT ONE COPY' "$directory/output"; then
+    elif ! grep -m 1 'VIOLATION (history)' "$directory/output"; then
         survivors=$((survivors + 1))
         cat "$directory/output"
     fi

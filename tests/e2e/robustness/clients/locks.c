@@ -1,0 +1,258 @@
+/* SPDX-License-Identifier: MIT
+ *
+ * locks.c - the workload and the checks of locks.
+ *
+ * For each lock, one client at each server competes. A holder behaves like
+ * `consul lock`: it keeps renewing its session, and believes that it has the
+ * lock until a blocking query on the lock's key returns or fails.
+ *
+ * The manual allows a holder to lose its lock once its session's TTL has passed
+ * without a renewal. Until then there must be no second holder. Afterwards, the
+ * holder's blocking query must end soon.
+ */
+#include <inttypes.h>
+#include <string.h>
+
+#include "tests/e2e/robustness/clients/client.h"
+#include "tests/e2e/robustness/clients/report.h"
+#include "tests/e2e/robustness/clients/stalls.h"
+#include "tests/e2e/robustness/clients/threads.h"
+#include "tests/e2e/robustness/clients/workloads.h"
+
+#define SESSION_SETTINGS "{\"TTL\":\"10s\",\"LockDelay\":\"2s\"}"
+
+enum {
+    LOCKS = 6,
+    CONTENDERS = LOCKS * SERVERS,
+    TTL_MS = 10000,
+    RENEW_MS = 300,
+    /* How long a former holder may take to notice that it has a successor. */
+    NOTICE_MS = 5000
+};
+
+static struct lock {
+    pthread_mutex_t mutex;          /* guards the other fields */
+    const struct contender *holder; /* who believes that it has the lock */
+    uint64_t fencing_token;         /* of the latest holder */
+} locks[LOCKS];
+
+static struct contender {
+    unsigned lock_number;
+    struct client client;
+    struct client monitor; /* for the blocking query */
+    char session[SESSION_ID_BYTES];
+    /* The session cannot expire before this time, on now_ms(). */
+    _Atomic int64_t safe_until_ms;
+} contenders[CONTENDERS];
+
+/* For each server, how often a holder has renewed its session there and gone on
+ * with its job. */
+static atomic_uint busy_holders[SERVERS];
+
+static struct tally holdings = {"locks held", 20, 0};
+static struct tally abandoned = {"locks left to expire", 0, 0};
+
+/* ---- The checks ---------------------------------------------------------- */
+
+static bool is_safe(const struct contender *contender)
+{
+    return now_ms() < contender->safe_until_ms;
+}
+
+/* Waits for a former holder to notice its loss. The caller holds the mutex. */
+static void await_former_holder(struct lock *lock)
+{
+    const int64_t began_ms = unstalled_ms();
+
+    while (lock->holder != NULL && !is_safe(lock->holder) &&
+           unstalled_ms() - began_ms < NOTICE_MS) {
+        (void)pthread_mutex_unlock(&lock->mutex);
+        sleep_ms(50);
+        (void)pthread_mutex_lock(&lock->mutex);
+    }
+}
+
+/* Records a new holder. Returns false instead if the client was so slow that
+ * its own session may have expired. */
+static bool begin_holding(const struct contender *contender, uint64_t token)
+{
+    struct lock *lock = &locks[contender->lock_number];
+
+    (void)pthread_mutex_lock(&lock->mutex);
+    await_former_holder(lock);
+    const bool holds = is_safe(contender);
+
+    if (holds && lock->holder != NULL) {
+        violation(CHECK_LOCKS,
+                  "a client of server %u got lock %u, but a client of server "
+                  "%u still believes that it has the lock: %s",
+                  contender->client.home + 1, contender->lock_number,
+                  lock->holder->client.home + 1,
+                  is_safe(lock->holder) ? "its session's TTL has not passed"
+                                        : "its blocking query has not ended");
+    }
+    if (holds && token <= lock->fencing_token) {
+        violation(CHECK_LOCKS,
+                  "the fencing token of lock %u went from %" PRIu64
+                  " to %" PRIu64,
+                  contender->lock_number, lock->fencing_token, token);
+    }
+    if (holds) {
+        lock->holder = contender;
+        lock->fencing_token = token;
+        holdings.count++;
+    }
+    (void)pthread_mutex_unlock(&lock->mutex);
+    return holds;
+}
+
+static void end_holding(const struct contender *contender)
+{
+    struct lock *lock = &locks[contender->lock_number];
+
+    (void)pthread_mutex_lock(&lock->mutex);
+    if (lock->holder == contender) {
+        lock->holder = NULL;
+    }
+    (void)pthread_mutex_unlock(&lock->mutex);
+}
+
+/* ---- The clients --------------------------------------------------------- */
+
+/* Returns the status of the renewal, which is 404 if the session has ended. */
+static int renew(struct contender *contender)
+{
+    const struct request request =
+        request_of("PUT", NULL, "/v1/session/renew/%s", contender->session);
+    const int64_t sent_ms = now_ms();
+    const int status = client_call(&contender->client, &request)->status;
+
+    if (status == 200) {
+        contender->safe_until_ms = sent_ms + TTL_MS;
+    }
+    return status;
+}
+
+/* `action` is "acquire" or "release". */
+static const struct reply *change_lock(struct contender *contender,
+                                       const char *action)
+{
+    const struct request request =
+        request_of("PUT", NULL, "/v1/kv/lock%u?%s=%s", contender->lock_number,
+                   action, contender->session);
+
+    return client_call(&contender->client, &request);
+}
+
+/* Returns the fencing token, or 0 if the lock is not known to be ours. */
+static uint64_t read_fencing_token(struct contender *contender)
+{
+    const struct request request =
+        request_of("GET", NULL, "/v1/kv/lock%u", contender->lock_number);
+    const struct reply *reply = client_call(&contender->client, &request);
+
+    return reply->status == 200 && strstr(reply->body, contender->session)
+               ? reply_number(reply, "\"ModifyIndex\":", 1)
+               : 0;
+}
+
+/* The holder's job lasts for a few successful renewals. So at a server that is
+ * cut off, only the end of the blocking query can stop it. */
+static void run_job(struct contender *contender, uint64_t token)
+{
+    const struct request query =
+        request_of("GET", NULL, "/v1/kv/lock%u?index=%" PRIu64,
+                   contender->lock_number, token);
+    unsigned renewals_left = 1 + client_random(&contender->client, 8);
+
+    client_send(&contender->monitor, &query);
+    while (renewals_left > 0 &&
+           !client_has_reply(&contender->monitor, RENEW_MS)) {
+        if (renew(contender) == 200 && --renewals_left > 0) {
+            busy_holders[contender->client.home]++;
+        }
+    }
+    client_close(&contender->monitor);
+}
+
+/* Uses the lock, which was just acquired. Returns false if the session must not
+ * be used again, because a late release could take a later lock from it. */
+static bool hold(struct contender *contender)
+{
+    const uint64_t token = read_fencing_token(contender);
+
+    if (token != 0 && begin_holding(contender, token)) {
+        /* Some holders of lock 0 rely on the TTL alone, and then vanish. */
+        if (contender->lock_number == 0 &&
+            client_random(&contender->client, 4) == 0) {
+            while (is_safe(contender)) {
+                sleep_ms(RENEW_MS);
+            }
+            end_holding(contender);
+            abandoned.count++;
+            return false;
+        }
+        run_job(contender, token);
+        end_holding(contender);
+    }
+    return change_lock(contender, "release")->status == 200;
+}
+
+static void compete_until_session_ends(struct contender *contender)
+{
+    struct client *client = &contender->client;
+
+    client->server = client->home;
+    for (int status; (status = renew(contender)) != 404;) {
+        if (status == 200 &&
+            change_lock(contender, "acquire")->outcome == EXECUTED &&
+            !hold(contender)) {
+            return;
+        }
+        sleep_ms(RENEW_MS + client_random(client, RENEW_MS));
+    }
+}
+
+static void *compete(void *argument)
+{
+    struct contender *contender = argument;
+
+    for (;;) {
+        client_create_session(&contender->client, SESSION_SETTINGS,
+                              contender->session);
+        compete_until_session_ends(contender);
+        /* Free the lock at once after a failed release. An abandoned lock is
+         * no longer safe, and is left to expire. */
+        if (is_safe(contender)) {
+            const struct request destroy = request_of(
+                "PUT", NULL, "/v1/session/destroy/%s", contender->session);
+
+            (void)client_insist(&contender->client, &destroy);
+        }
+    }
+    return NULL;
+}
+
+void await_lock_holder(unsigned server)
+{
+    const unsigned before = busy_holders[server];
+
+    while (busy_holders[server] == before) {
+        sleep_ms(10);
+    }
+}
+
+void start_locks(void)
+{
+    report_add(&holdings);
+    report_add(&abandoned);
+    for (size_t i = 0; i < LOCKS; i++) {
+        (void)pthread_mutex_init(&locks[i].mutex, NULL);
+    }
+    for (unsigned i = 0; i < CONTENDERS; i++) {
+        contenders[i].lock_number = i / SERVERS;
+        client_init(&contenders[i].client, i % SERVERS);
+        client_init(&contenders[i].monitor, i % SERVERS);
+        (void)start_thread(compete, &contenders[i]);
+    }
+}

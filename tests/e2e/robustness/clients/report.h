@@ -1,0 +1,49 @@
+/* SPDX-License-Identifier: MIT
+ *
+ * report.h - collects violations, and counts what the workloads achieved. Any
+ * thread may call these functions. All output goes to stderr.
+ */
+#ifndef ROBUSTNESS_REPORT_H
+#define ROBUSTNESS_REPORT_H
+
+#include <stdatomic.h>
+#include <stdbool.h>
+
+/* The five checks of docs/testing.md. */
+enum check {
+    CHECK_HISTORY,
+    CHECK_WATCHES,
+    CHECK_LOCKS,
+    CHECK_TOKENS,
+    CHECK_LOAD,
+    CHECK_COUNT
+};
+
+/* Returns the check with this name, such as "locks", or CHECK_COUNT. */
+enum check check_named(const char *name);
+
+/* Counts a violation, and prints it unless the check has had many. */
+__attribute__((format(printf, 2, 3))) void violation(enum check check,
+                                                     const char *format, ...);
+
+/* A count of something that a run must do at least `least` times, because its
+ * checks would otherwise prove nothing. */
+struct tally {
+    const char *what;
+    unsigned least;
+    atomic_uint count;
+};
+
+/* Adds a tally to the report. Only the main thread may call this. */
+void report_add(struct tally *tally);
+/* Returns true if every tally has reached its minimum. */
+bool report_has_enough(void);
+/* Prints the tallies and the violated checks. Returns true if the run
+ * passed. */
+bool report_print(void);
+
+/* Starts the clock of report_seconds(), by which all output is timed. */
+void report_start(void);
+double report_seconds(void);
+
+#endif

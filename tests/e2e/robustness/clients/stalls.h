@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: MIT
+ *
+ * stalls.h - measures how long the machine keeps the servers and the clients
+ * from running, so that no check blames a server for a busy machine.
+ *
+ * Any thread may call these functions.
+ */
+#ifndef ROBUSTNESS_STALLS_H
+#define ROBUSTNESS_STALLS_H
+
+#include <stdint.h>
+
+/* Starts the thread that measures. */
+void stalls_start(void);
+/* Names the current process of a server. */
+void stalls_set_pid(unsigned server, int pid);
+
+/* Returns the time in milliseconds on a clock that stops whenever a server's
+ * event loop or this process waits for a CPU. Every deadline that can cause a
+ * violation uses this clock. It can step back, because a wait is measured only
+ * once it is over. */
+int64_t unstalled_ms(void);
+
+/* Returns how many milliseconds ago the machine last stalled badly enough to
+ * explain an election, if the election timeout is at least a second. */
+int64_t ms_since_bad_stall(void);
+
+#endif

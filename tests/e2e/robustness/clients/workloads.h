@@ -1,0 +1,52 @@
+/* SPDX-License-Identifier: MIT
+ *
+ * workloads.h - what the clients do. Only the main thread may call these
+ * functions. Each of the start functions begins a workload whose threads run
+ * until the program exits. The others return when their work is done.
+ */
+#ifndef ROBUSTNESS_WORKLOADS_H
+#define ROBUSTNESS_WORKLOADS_H
+
+#include <stdint.h>
+
+/* ---- registers.c --------------------------------------------------------- */
+
+/* Reads and writes a few small keys, on every endpoint and at every level. */
+void start_registers(void);
+/* Adds clients with large values, and clients that use Idempotency-Key. */
+void start_large_values(void);
+void start_idempotent_writes(void);
+
+/* Sends hundreds of writes at the same moment, half to each server. */
+void write_burst(unsigned server, unsigned other_server);
+/* Writes so many values of 1 MiB. */
+void write_megabytes(unsigned count);
+
+/* ---- transactions.c ------------------------------------------------------ */
+
+void start_transactions(void);
+
+/* ---- watchers.c ---------------------------------------------------------- */
+
+/* Changes a key, and follows it with blocking queries at every server. */
+void start_watchers(void);
+/* Waits until every watcher has seen the latest change. */
+void await_watchers(void);
+/* Waits until no linearizable blocking query is left at a server that has just
+ * been cut off. It is a violation if that takes longer than limit_ms. */
+void await_end_of_queries(unsigned server, int64_t limit_ms);
+
+/* ---- crowd.c ------------------------------------------------------------- */
+
+/* Wakes a crowd of watchers of a large prefix at one server. */
+void wake_crowd(unsigned server);
+
+/* ---- locks.c ------------------------------------------------------------- */
+
+/* Competes for a few locks from every server. */
+void start_locks(void);
+/* Waits until a client of this server is in the middle of a job under a lock.
+ */
+void await_lock_holder(unsigned server);
+
+#endif

@@ -1,0 +1,150 @@
+#!/usr/bin/env bash
+# SPDX-License-Identifier: MIT
+# shellcheck disable=SC2034,SC2154 # it shares variables with e2e.bash and faults.bash
+#
+# cluster.bash - runs the three servers and the clients of robustness.sh, and controls
+# the faults that preload.c injects. Source e2e.bash first.
+
+# ---- The clients --------------------------------------------------------------
+
+CLIENT_TOKEN=token-of-the-clients ADMIN_TOKEN=token-of-the-operator
+authorization="Authorization: Bearer $ADMIN_TOKEN"$'\r\n'
+
+start_clients() {
+    mkfifo "$work/commands" "$work/answers"
+    "$B/robustness" "$SEED" "${http[1]},${http[2]},${http[3]}" "$CLIENT_TOKEN" \
+        "$work/requests" <"$work/commands" 2>&1 >"$work/answers" | tee "$work/report" &
+    clients=$!
+    exec 6>"$work/commands" 7<"$work/answers"
+}
+
+# clients/main.c lists the commands. `tell` waits until the command is complete, and
+# sets $answer. To do something meanwhile, call its two halves.
+tell() {
+    begin_command "$@"
+    await_command
+}
+
+begin_command() {
+    command="$*"
+    echo "$command" >&6
+}
+
+# The deadline only ends a run that hangs.
+await_command() {
+    read -r -t $((300 * PATIENCE)) -u 7 answer ||
+        fail "the clients did not complete '$command'"
+}
+
+# Lets the clients check the history and report. Sets $code to their exit status.
+end_clients() {
+    exec 6>&-
+    code=0
+    wait "$clients" || code=$?
+}
+
+# ---- The injected faults --------------------------------------------------------
+# preload.c explains these values.
+
+CUT=1 SLOW=2 NARROW=3 # links
+HUNG=1                # disks, which can also be SLOW
+FAIL=1                # name lookups
+
+export FAULTS_FILE=$work/faults
+link_states=000000000 disk_states=000 name_state=0
+
+publish_faults() { printf %s "$link_states$disk_states$name_state" 1<>"$FAULTS_FILE"; }
+
+links() { # the state of each link, as an arithmetic expression of `from` and `to`
+    local from to
+    link_states=''
+    for from in 1 2 3; do
+        for to in 1 2 3; do link_states+=$(($1)); done
+    done
+    publish_faults
+}
+
+disks() { # the state of each disk, as an arithmetic expression of `server`
+    local server
+    disk_states=''
+    for server in 1 2 3; do disk_states+=$(($1)); done
+    publish_faults
+}
+
+names() { # FAIL or 0
+    name_state=$(($1))
+    publish_faults
+}
+
+# ---- The servers ----------------------------------------------------------------
+
+# A server cannot have both --lab and --secrets, so $mode is "lab" or "secrets".
+# $timeouts is "short", "mixed" (each start picks one at random) or "long".
+mode=lab timeouts=short
+longest_timeout=() # of each server's election timer, in milliseconds
+guest=1            # numbers the guest's token, which is rotated
+
+guest_token() { echo "token-of-the-guest-$1"; } # number
+
+write_secrets() { # server
+    (
+        umask 077
+        printf '%s\n' "link key-that-the-three-servers-share" "admin operator $ADMIN_TOKEN" \
+            "write clients $CLIENT_TOKEN" "read guest $(guest_token "$guest")" >"$work/secrets"
+    )
+    mv "$work/secrets" "$work/secrets$1"
+}
+
+prepare_servers() {
+    local i
+    use_nodes 3
+    peers=''
+    for i in 1 2 3; do
+        http[i]=127.0.0.1$i:${http[i]#*:} raft[i]=server$i:${raft[i]#*:}
+        peers+=${peers:+,}${raft[i]}
+        write_secrets "$i"
+    done
+    publish_faults
+}
+
+# The clock rates differ by less than the 10% that a lease allows.
+start() { # server
+    local i=$1 least=200 most=400 flags=(--lab)
+    case $timeouts in
+    mixed) least=$((RANDOM % 2 ? 100 : 800)) most=$((2 * least)) ;;
+    long) least=1000 most=1200 ;;
+    esac
+    longest_timeout[i]=$most
+    [[ $mode == lab ]] || flags=(--secrets "$work/secrets$i")
+    local clock=$((RANDOM % 2 ? 955 : 1045))
+    LD_PRELOAD=$(cd "$B" && pwd)/faults.so FAULTS_SERVER=$i FAULTS_CLOCK=$clock \
+        "$RAFTD" -id "node$i" -haddr "server$i:${http[i]#*:}" -raddr "${raft[i]}" \
+        --peers "$peers" --election-timeout "$least-$most" --heartbeat 50 \
+        --http-workers 400 --snapshot-log-bytes 8MiB "${flags[@]}" "${directory[i]}" \
+        </dev/null 2>>"${log[i]}" 6>&- 7<&- &
+    pid[i]=$!
+    tell pid "$i" "${pid[i]}"
+}
+
+# Kills all servers at once, so that whatever none of them has synced is lost.
+restart_all() {
+    local i
+    kill -KILL "${pid[@]}"
+    for i in 1 2 3; do kill_node "$i"; done
+    for i in 1 2 3; do start "$i"; done
+}
+
+# Waits for the cluster, and sets $leader, $follower, $third and $any (a random server).
+await_cluster() {
+    wait_ready 30 || fail "the cluster does not get ready"
+    find_leader || fail "nobody leads"
+    third=$((6 - leader - follower))
+    any=$((RANDOM % 3 + 1))
+}
+
+use_mode() { # lab or secrets
+    [[ $mode != "$1" ]] || return 0
+    mode=$1
+    restart_all
+    await_cluster
+}

@@ -1,0 +1,390 @@
+/* SPDX-License-Identifier: MIT
+ *
+ * preload.c - a library that is preloaded into a server (LD_PRELOAD) to inject
+ * faults into its clock, disk, network and name lookups.
+ *
+ * The environment gives the server's number (FAULTS_SERVER), the rate of its
+ * clock in thousandths (FAULTS_CLOCK), and the file in which cluster.bash keeps
+ * the current faults (FAULTS_FILE).
+ *
+ * Killing the process acts as a power failure: written data stays in this
+ * process until its file is synced or otherwise used. The library overrides the
+ * functions that raft/storage/file_ops_posix.c and flush.c call.
+ *
+ * Server N has the name "serverN" and the address 127.0.0.1N, from which it
+ * also connects. Network faults make the receiver wait before it reads, so data
+ * arrives late but is never lost. They affect both the Raft and the HTTP
+ * connections between servers, and no connection of a client.
+ */
+#define _GNU_SOURCE /* RTLD_NEXT */
+#include <arpa/inet.h>
+#include <dlfcn.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <netdb.h>
+#include <netinet/tcp.h>
+#include <poll.h>
+#include <pthread.h>
+#include <stdbool.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/select.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/time.h>
+#include <time.h>
+#include <unistd.h>
+
+enum {
+    SERVERS = 3,
+    FIRST_ADDRESS = 0x7f00000b, /* 127.0.0.11 */
+    NS_PER_MS = 1000000,
+    SYNC_MS = 10,
+    SLOW_SYNCS = 60, /* a slow sync takes as long as so many normal ones */
+    SLOW_LINK_MS = 80,
+    NARROW_BYTES_PER_MS = 1200,
+    RECHECK_MS = 5
+};
+
+/* The layout of FAULTS_FILE, and the meaning of its bytes. */
+struct faults {
+    char links[SERVERS][SERVERS]; /* by sender and receiver */
+    char disks[SERVERS];
+    char names;
+};
+enum {
+    NO_FAULT = '0',
+    LINK_CUT = '1',    /* the receiver reads nothing */
+    LINK_SLOW = '2',   /* it reads once in SLOW_LINK_MS */
+    LINK_NARROW = '3', /* each connection carries NARROW_BYTES_PER_MS */
+    DISK_HUNG = '1',
+    DISK_SLOW = '2',
+    NAMES_FAIL = '1'
+};
+
+/* The function that the program would have called. */
+#define REAL(function)                                      \
+    __extension__({                                         \
+        static _Atomic uintptr_t found;                     \
+        if (found == 0) {                                   \
+            found = (uintptr_t)dlsym(RTLD_NEXT, #function); \
+        }                                                   \
+        (__typeof__(&function))found;                       \
+    })
+
+static unsigned self; /* from 0 */
+static const volatile struct faults *faults;
+static int64_t clock_thousandths;
+
+static int64_t ns_of(const struct timespec *time)
+{
+    return (int64_t)time->tv_sec * 1000000000 + time->tv_nsec;
+}
+
+static void pause_for(long ms)
+{
+    (void)nanosleep(&(struct timespec){.tv_nsec = ms * NS_PER_MS}, NULL);
+}
+
+__attribute__((constructor)) static void start(void)
+{
+    const int file = open(getenv("FAULTS_FILE"), O_RDONLY | O_CLOEXEC);
+
+    self = (unsigned)atoi(getenv("FAULTS_SERVER")) - 1;
+    faults = mmap(NULL, sizeof(*faults), PROT_READ, MAP_SHARED, file, 0);
+    if (file < 0 || faults == MAP_FAILED) {
+        perror("faults: FAULTS_FILE");
+        abort();
+    }
+    (void)close(file);
+    clock_thousandths = atoi(getenv("FAULTS_CLOCK"));
+}
+
+/* ---- The clock ----------------------------------------------------------- */
+
+/* Raft's one clock: see net/clock.c. Its zero means nothing. */
+int clock_gettime(clockid_t clock, struct timespec *now)
+{
+    const int result = REAL(clock_gettime)(clock, now);
+
+    if (clock == CLOCK_BOOTTIME) {
+        const int64_t ns = ns_of(now) / 1000 * clock_thousandths;
+
+        now->tv_sec = ns / 1000000000;
+        now->tv_nsec = ns % 1000000000;
+    }
+    return result;
+}
+
+/* ---- The disk ------------------------------------------------------------ */
+
+struct held {
+    struct held *next;
+    int file;
+    off_t offset;
+    size_t count;
+    char bytes[];
+};
+
+static pthread_mutex_t held_lock = PTHREAD_MUTEX_INITIALIZER;
+static struct held *held;
+static struct held **held_end = &held;
+
+ssize_t pwrite(int file, const void *bytes, size_t count, off_t offset)
+{
+    struct held *one = malloc(sizeof(*one) + count);
+
+    if (one == NULL) {
+        return -1;
+    }
+    *one = (struct held){.file = file, .offset = offset, .count = count};
+    memcpy(one->bytes, bytes, count);
+    (void)pthread_mutex_lock(&held_lock);
+    *held_end = one;
+    held_end = &one->next;
+    (void)pthread_mutex_unlock(&held_lock);
+    return (ssize_t)count;
+}
+
+static void write_held(int file)
+{
+    (void)pthread_mutex_lock(&held_lock);
+    for (struct held **at = &held; *at != NULL;) {
+        struct held *one = *at;
+
+        if (one->file != file) {
+            at = &one->next;
+            continue;
+        }
+        if (REAL(pwrite)(file, one->bytes, one->count, one->offset) !=
+            (ssize_t)one->count) {
+            perror("faults: pwrite()");
+            abort();
+        }
+        *at = one->next;
+        held_end = *at == NULL ? at : held_end;
+        free(one);
+    }
+    (void)pthread_mutex_unlock(&held_lock);
+}
+
+/* The data need not reach the real disk, because only the process is killed.
+ * Leaving the real fsync out keeps a busy disk from stalling the servers. */
+int fsync(int file)
+{
+    write_held(file);
+    return 0;
+}
+
+int fdatasync(int file)
+{
+    const volatile char *disk = &faults->disks[self];
+    int count = 0;
+
+    do {
+        pause_for(SYNC_MS);
+        count++;
+    } while (*disk == DISK_HUNG || (*disk == DISK_SLOW && count < SLOW_SYNCS));
+    return fsync(file);
+}
+
+int close(int file)
+{
+    write_held(file);
+    return REAL(close)(file);
+}
+
+ssize_t pread(int file, void *bytes, size_t count, off_t offset)
+{
+    write_held(file);
+    return REAL(pread)(file, bytes, count, offset);
+}
+
+int ftruncate(int file, off_t length)
+{
+    write_held(file);
+    return REAL(ftruncate)(file, length);
+}
+
+int fstat(int file, struct stat *status)
+{
+    write_held(file);
+    return REAL(fstat)(file, status);
+}
+
+/* ---- Names --------------------------------------------------------------- */
+
+/* No lookup reaches a real name server. */
+int getaddrinfo(const char *host, const char *port,
+                const struct addrinfo *hints, struct addrinfo **list)
+{
+    struct addrinfo numeric = hints != NULL ? *hints : (struct addrinfo){0};
+    char address[INET_ADDRSTRLEN];
+
+    if (host != NULL && strncmp(host, "server", 6) == 0 &&
+        (numeric.ai_flags & AI_NUMERICHOST) == 0) {
+        if (faults->names == NAMES_FAIL) {
+            return EAI_AGAIN;
+        }
+        (void)snprintf(address, sizeof(address), "127.0.0.1%c", host[6]);
+        host = address;
+    }
+    numeric.ai_flags |= AI_NUMERICHOST;
+    return REAL(getaddrinfo)(host, port, &numeric, list);
+}
+
+/* ---- Links --------------------------------------------------------------- */
+
+/* For each socket, the time before which a slow or narrow link delivers nothing
+ * more. */
+static _Atomic int64_t next_read_ns[FD_SETSIZE];
+
+static int64_t now_ns(void)
+{
+    struct timespec now;
+
+    (void)clock_gettime(CLOCK_MONOTONIC, &now);
+    return ns_of(&now);
+}
+
+/* Returns the server at the other end of a socket, or SERVERS if there is
+ * none. */
+static unsigned peer_of(int socket)
+{
+    struct sockaddr_in peer = {0};
+    socklen_t bytes = sizeof(peer);
+    const int error = errno;
+
+    (void)getpeername(socket, (struct sockaddr *)&peer, &bytes);
+    errno = error;
+    const unsigned server = ntohl(peer.sin_addr.s_addr) - FIRST_ADDRESS;
+
+    return peer.sin_family == AF_INET && server < SERVERS ? server : SERVERS;
+}
+
+/* Returns the state of the link on which a descriptor receives. */
+static char link_of(int fd)
+{
+    bool has_fault = false;
+
+    for (unsigned from = 0; faults != NULL && from < SERVERS; from++) {
+        has_fault = has_fault || faults->links[from][self] != NO_FAULT;
+    }
+    const unsigned from =
+        has_fault && fd >= 0 && fd < FD_SETSIZE ? peer_of(fd) : SERVERS;
+
+    return from < SERVERS ? faults->links[from][self] : NO_FAULT;
+}
+
+static bool must_wait(int fd)
+{
+    const char link = link_of(fd);
+
+    return link == LINK_CUT ||
+           (link != NO_FAULT && now_ns() < next_read_ns[fd]);
+}
+
+/* Delays a socket's next read according to the result of this one. */
+static ssize_t account_for(int fd, ssize_t count)
+{
+    const char link = count > 0 ? link_of(fd) : NO_FAULT;
+
+    if (link == LINK_SLOW) {
+        next_read_ns[fd] = now_ns() + (int64_t)SLOW_LINK_MS * NS_PER_MS;
+    } else if (link == LINK_NARROW) {
+        /* A receiver that was late may catch up a little, as it could from its
+         * socket's buffer. */
+        const int64_t earliest = now_ns() - (int64_t)50 * NS_PER_MS;
+        const int64_t from =
+            next_read_ns[fd] > earliest ? next_read_ns[fd] : earliest;
+
+        next_read_ns[fd] = from + count * NS_PER_MS / NARROW_BYTES_PER_MS;
+    }
+    return count;
+}
+
+ssize_t recv(int socket, void *bytes, size_t count, int flags)
+{
+    return account_for(socket, REAL(recv)(socket, bytes, count, flags));
+}
+
+/* OpenSSL receives with read(). */
+ssize_t read(int fd, void *bytes, size_t count)
+{
+    return account_for(fd, REAL(read)(fd, bytes, count));
+}
+
+/* The event loop waits with select(), and can be woken early at any time. */
+int select(int count, fd_set *readable, fd_set *writable, fd_set *except,
+           struct timeval *timeout)
+{
+    struct timeval soon = {.tv_usec = 1000L * RECHECK_MS};
+
+    for (int fd = 0; readable != NULL && fd < count && fd < FD_SETSIZE; fd++) {
+        if (FD_ISSET(fd, readable) && must_wait(fd)) {
+            FD_CLR(fd, readable);
+            if (timeout == NULL || timercmp(timeout, &soon, >)) {
+                timeout = &soon;
+            }
+        }
+    }
+    return REAL(select)(count, readable, writable, except, timeout);
+}
+
+/* An HTTP worker waits with poll(), for one socket. A cut that begins during
+ * the wait must hold back the data too. */
+int poll(struct pollfd *fds, nfds_t count, int timeout_ms)
+{
+    const int64_t until_ns = now_ns() + (int64_t)timeout_ms * NS_PER_MS;
+    const int ready = REAL(poll)(fds, count, timeout_ms);
+
+    while (ready == 1 && count == 1 && (fds->revents & POLLIN) != 0 &&
+           must_wait(fds->fd)) {
+        if (timeout_ms >= 0 && now_ns() >= until_ns) {
+            fds->revents = 0;
+            return 0;
+        }
+        pause_for(RECHECK_MS);
+    }
+    return ready;
+}
+
+/* Loopback's buffers would hold seconds of a narrow link's data, which no real
+ * link does. */
+static void limit_buffers(int socket)
+{
+    const int buffer = 64 << 10, segment = 8 << 10;
+
+    (void)setsockopt(socket, SOL_SOCKET, SO_RCVBUF, &buffer, sizeof(buffer));
+    (void)setsockopt(socket, SOL_SOCKET, SO_SNDBUF, &buffer, sizeof(buffer));
+    (void)setsockopt(socket, IPPROTO_TCP, TCP_MAXSEG, &segment,
+                     sizeof(segment));
+}
+
+/* glibc's connect() and accept() take a union, which ISO C calls another
+ * type. */
+#pragma GCC diagnostic ignored "-Wpedantic"
+int connect(int socket, const struct sockaddr *to, socklen_t bytes)
+{
+    const struct sockaddr_in from = {
+        .sin_family = AF_INET, .sin_addr.s_addr = htonl(FIRST_ADDRESS + self)};
+
+    if (to->sa_family == AF_INET) {
+        (void)bind(socket, (const struct sockaddr *)&from, sizeof(from));
+        limit_buffers(socket);
+    }
+    return REAL(connect)(socket, to, bytes);
+}
+
+int accept(int listener, struct sockaddr *from, socklen_t *bytes)
+{
+    const int socket = REAL(accept)(listener, from, bytes);
+
+    if (socket >= 0 && peer_of(socket) < SERVERS) {
+        limit_buffers(socket);
+    }
+    return socket;
+}

@@ -1,0 +1,75 @@
+#!/usr/bin/env bash
+# SPDX-License-Identifier: MIT
+#
+# robustness.sh - checks that three real servers keep the manual's promises to clients,
+# while one fault after another is injected. docs/testing.md describes the test.
+#
+#   robustness.sh [SECONDS]          all workloads, faults and checks
+#   robustness.sh linear [SECONDS]   only the linearizability of small reads and writes
+#
+# A run injects every fault once. It then picks faults at random until SECONDS have passed.
+# SEED determines all random choices, but the servers' timing still varies between runs.
+# Environment: SEED, FAULTS (the names of the faults to inject), RAFTD, B.
+# shellcheck source-path=SCRIPTDIR
+. "$(dirname "$0")/../lib/e2e.bash"
+. "$(dirname "$0")/cluster.bash"
+. "$(dirname "$0")/faults.bash"
+. "$(dirname "$0")/checks.bash"
+
+workloads=(registers transactions) faults=("${basic_faults[@]}")
+if [[ ${1:-} == linear ]]; then
+    shift
+else
+    workloads+=(large-values idempotent-writes watchers locks) faults+=("${more_faults[@]}")
+fi
+[[ -z ${FAULTS:-} ]] || read -r -a faults <<<"$FAULTS"
+until=$((SECONDS + ${1:-0}))
+
+SEED=${SEED:-$RANDOM}
+RANDOM=$SEED
+((RANDOM % 2)) || timeouts=mixed
+echo "robustness: SEED=$SEED, $timeouts election timeouts"
+
+# Prints the requests that contradict each other, for each key that the report names.
+explain_history() {
+    local line value pattern='key ([0-9]+).* values? ([0-9]+)( and ([0-9]+))?'
+    while read -r line; do
+        [[ $line == *Linearizable:* && $line =~ $pattern ]] || continue
+        for value in "${BASH_REMATCH[2]}" ${BASH_REMATCH[4]}; do
+            echo "k${BASH_REMATCH[1]}=$value: its write, and the first and last reads of it"
+            grep -aF " k${BASH_REMATCH[1]}=$value:" "$work/requests" >"$work/value" || true
+            grep -av ': read;' "$work/value" || true
+            grep -a ': read;' "$work/value" | sort -n | sed -n '1p;$p' | uniq || true
+        done
+    done <"$work/report"
+}
+
+has_enough() { tell enough && ((answer == 1)); }
+
+prepare_servers
+start_clients
+for i in 1 2 3; do start "$i"; done
+await_cluster
+for workload in "${workloads[@]}"; do tell start "$workload"; done
+
+for ((count = 0; count < ${#faults[@]} || SECONDS < until; count++)); do
+    fault=${faults[count < ${#faults[@]} ? count : RANDOM % ${#faults[@]}]}
+    tell say "$fault (leader $leader, follower $follower, any $any)"
+    "$fault"
+    await_cluster
+    tell settle
+    check_memory
+done
+
+wait_until 20 has_enough || true # the report says what is missing
+end_clients
+explain_history
+echo "$count faults, $(cat "${log[@]}" | grep -c 'became leader') leaders," \
+    "$(cat "${log[@]}" | grep -c 'installed a snapshot') snapshots installed," \
+    "at most $peak_mib MiB of memory"
+((judged_loads + excused_loads == 0)) ||
+    echo "$judged_loads loads without an election, $excused_loads excused by a stall"
+if ((code != 0)); then
+    echo "robustness: FAILED with SEED=$SEED"
+    exit 1
+fi
