@@ -21,12 +21,12 @@ pthread_t start_thread(void *(*run)(void *), void *argument)
     return thread;
 }
 
+static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
+static pthread_cond_t opened = PTHREAD_COND_INITIALIZER;
+static unsigned waiting;
+
 void wait_at_barrier(unsigned count)
 {
-    static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
-    static pthread_cond_t opened = PTHREAD_COND_INITIALIZER;
-    static unsigned waiting;
-
     (void)pthread_mutex_lock(&mutex);
     if (++waiting == count) {
         waiting = 0;
