@@ -48,7 +48,7 @@ struct watchdog_slot *watchdog_slot_at(struct watchdog *watchdog,
  * This sets no read deadline. A read deadline must exist only while the body is
  * being read, or it could end a healthy connection. */
 void watchdog_begin(struct watchdog_slot *slot,
-                    const struct mg_request_info *client,
+                    const struct mg_connection *connection,
                     uint64_t write_until_ns);
 
 /* Clears the request's deadlines, and marks the connection as idle. */

@@ -307,3 +307,35 @@ HTTP_TEST_AS(two_connections_from_one_port_are_not_mixed_up, f,
     (void)close(one);
     (void)close(two);
 }
+
+static int set_up_everywhere_impatient(void **state)
+{
+    *state = http_fixture_start(&(struct http_settings){
+        .listen = "0.0.0.0:0", .worker_count = 8, .request_timeout_ms = 200});
+    return 0;
+}
+
+HTTP_TEST_AS(watchdog_spares_another_connection_from_the_same_port, f,
+             set_up_everywhere_impatient)
+{
+    static const char head[] =
+        "PUT /v1/kv/a-key-that-makes-the-url-quite-long HTTP/1.1\r\n"
+        "Host: localhost\r\nContent-Length: 1000000\r\n\r\n";
+    struct sockaddr_in own;
+    socklen_t bytes = sizeof(own);
+    /* Accepted first, so that the watchdog's search finds it first. */
+    const int healthy = connect_from(0, INADDR_LOOPBACK, f->port);
+
+    assert_int_equal(getsockname(healthy, (struct sockaddr *)&own, &bytes), 0);
+    const int slow = connect_from(own.sin_port, INADDR_LOOPBACK + 1, f->port);
+
+    send_request(healthy, "GET /livez");
+    expect(healthy, 200, false);
+    assert_true(http_client_send(slow, head, strlen(head)));
+    while (!has_answer(slow, 20) && !has_answer(healthy, 0)) {
+        (void)http_client_send(slow, "x", 1);
+    }
+    assert_false(has_answer(healthy, 0));
+    (void)close(healthy);
+    (void)close(slow);
+}
