@@ -22,6 +22,8 @@
  * tell the leader that they are full. */
 #define PEER_REPORT_NS (1000 * NS_PER_MS)
 
+#define NO_INODES "the disk is full: no inodes are left; delete other files"
+
 /* ---- This server's disk -------------------------------------------------- */
 
 /* Returns the bytes written so far of the snapshot in progress, or 0 if there
@@ -49,6 +51,11 @@ static enum disk_space_state state_of(uint64_t left, uint64_t needed,
                : DISK_SPACE_OK;
 }
 
+static bool is_out_of_inodes(const struct server *server)
+{
+    return server->disk_space.unusable_space > 0;
+}
+
 static void log_state(struct server *server)
 {
     static const char *const messages[] = {
@@ -64,9 +71,15 @@ static void log_state(struct server *server)
         state == DISK_SPACE_OK ? NULL : messages[state];
     log_begin(&line, state == DISK_SPACE_OK ? LOG_INFO : LOG_WARN,
               messages[state]);
-    log_u64(&line, "free_bytes", (uint64_t)server->status.disk_free);
+    log_u64(&line, "free_bytes",
+            (uint64_t)(is_out_of_inodes(server)
+                           ? server->disk_space.unusable_space
+                           : server->status.disk_free));
     log_u64(&line, "needed_bytes", server->status.disk_needed);
-    if (server->disk_space.is_over_quota) {
+    if (is_out_of_inodes(server)) {
+        log_text(&line, "why", "no inodes left");
+        server->status.disk_warning = NO_INODES;
+    } else if (server->disk_space.is_over_quota) {
         log_text(&line, "why", "disk quota exceeded");
     }
     log_text(&line, "directory", server->options->directory);
@@ -87,6 +100,7 @@ static void check_local_disk(struct server *server)
     storage_stats(server->storage, &disk);
     disk_space->log_bytes = disk.log_bytes;
     disk_space->is_over_quota = disk.is_over_quota;
+    disk_space->unusable_space = disk.unusable_space;
     status->disk_free = disk.free_space;
     status->disk_needed = SEGMENT_BYTES + state_bytes(server);
     if (disk.free_space < 0) {
@@ -107,6 +121,9 @@ static void check_local_disk(struct server *server)
 
 const char *disk_space_stall_reason(const struct server *server)
 {
+    if (is_out_of_inodes(server)) {
+        return NO_INODES;
+    }
     return server->disk_space.state == DISK_SPACE_FULL &&
                    server->status.disk_free == 0
                ? "the disk is full: writes are blocked until you free disk "

@@ -35,6 +35,7 @@ struct disk_space {
     /* Current size of the write-ahead log on disk. */
     uint64_t log_bytes;
     bool is_over_quota;
+    int64_t unusable_space; /* see struct storage_stats */
     /* True while this leader rejects writes that add data, because a majority
      * of the members may lack the disk space to store them. */
     bool rejects_writes;

@@ -95,9 +95,9 @@ int server_storage_failed(const struct server_advice *advice,
     if (error->errno_value == EAGAIN) {
         return server_no_thread(advice, error->text);
     }
-    (void)server_fail(
-        code, "can't use the directory", error->text,
-        "check the data directory's path, permissions and free space");
+    (void)server_fail(code, "can't use the directory", error->text,
+                      "check the data directory's path, permissions, free "
+                      "space and free inodes");
     if (storage_is_full(error)) {
         last_error()->code = REPLICA_ERROR_DISK_FULL;
     }

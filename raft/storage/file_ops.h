@@ -31,6 +31,9 @@ struct file_ops {
      * or the process exits. Fails with EWOULDBLOCK if the file is already
      * locked. */
     int (*lock)(void *self, int file);
+    /* Releases the lock at once. Closing the file does not, while a child
+     * process still has a copy of the descriptor. May be NULL. */
+    void (*unlock)(void *self, int file);
     ssize_t (*pread)(void *self, int file, void *bytes, size_t count,
                      off_t offset);
     ssize_t (*pwrite)(void *self, int file, const void *bytes, size_t count,
@@ -44,6 +47,9 @@ struct file_ops {
     /* Returns the number of free bytes on the directory's file system, or -1 if
      * unknown. */
     int64_t (*free_space)(void *self, int directory);
+    /* Returns true if the directory's file system has no inode left for a new
+     * file. May be NULL. */
+    bool (*is_out_of_inodes)(void *self, int directory);
     /* Returns the permission bits (st_mode & 0777) of a file or directory. */
     int (*mode)(void *self, int file);
     /* Removes all group and other permissions from a directory. Returns false

@@ -194,6 +194,9 @@ void storage_close(struct storage *s)
         return;
     }
     storage_close_wal(s);
+    if (s->lock.handle >= 0 && s->disk.ops->unlock != NULL) {
+        s->disk.ops->unlock(s->disk.ops->self, s->lock.handle);
+    }
     disk_close(&s->disk, &s->lock);
     disk_release_spare(&s->disk);
     disk_release_spare(&s->finalize_disk);

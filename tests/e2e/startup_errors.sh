@@ -102,7 +102,7 @@ next=\"give an address of this machine, and a free port that this user is allowe
 run_raftd -haddr "$host:0" -raddr "$host:0" "$work/file"
 same "a directory that is a file: exit code" "$code" 74
 like "a directory that is a file: names it" "$said" "*\"can't use the directory\"*$work/file*\
-next=\"check the data directory's path, permissions and free space\"*"
+next=\"check the data directory's path, permissions, free space and free inodes\"*"
 ln -s one "$work/link"
 run_raftd -haddr "$host:0" -raddr "$host:0" "$work/link"
 same "a link to a directory: exit code" "$code" 74

@@ -32,6 +32,13 @@ static int dry_lock(void *self, int file)
     return real_of(self)->lock(real_of(self)->self, file);
 }
 
+static void dry_unlock(void *self, int file)
+{
+    if (real_of(self)->unlock != NULL) {
+        real_of(self)->unlock(real_of(self)->self, file);
+    }
+}
+
 static ssize_t dry_read(void *self, int file, void *bytes, size_t count,
                         off_t offset)
 {
@@ -136,6 +143,7 @@ struct file_ops dry_run_file_ops(struct dry_run_files *dry_run)
                              .open = dry_open,
                              .close = dry_close,
                              .lock = dry_lock,
+                             .unlock = dry_unlock,
                              .pread = dry_read,
                              .pwrite = dry_write,
                              .sync = dry_sync,

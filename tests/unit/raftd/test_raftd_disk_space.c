@@ -9,6 +9,7 @@
 #include "tests/unit/common/log_capture.h"
 #include "tests/unit/net/net_fixture.h"
 #include "tests/unit/raftd/session_fixture.h"
+#include "tests/unit/storage/fault_internal.h"
 #include "tests/unit/storage/storage_mock_listener.h"
 
 #define MIB ((int64_t)1 << 20)
@@ -16,6 +17,15 @@
 static struct storage_fixture disk;
 static struct mock_listener mock_listener;
 static struct server_options options = {.directory = "d"};
+
+static bool has_no_inodes;
+
+static bool is_out_of_inodes(void *self, int directory)
+{
+    (void)self;
+    (void)directory;
+    return has_no_inodes;
+}
 
 /* The leader looks at a disk with so much room. up: of three members. */
 static void look(int64_t disk_space, size_t up)
@@ -25,6 +35,11 @@ static void look(int64_t disk_space, size_t up)
 
     storage_fixture_create(&disk, 1, 0);
     fault_files_set_free_space(disk.disk, disk_space);
+    disk.disk->ops.is_out_of_inodes = is_out_of_inodes;
+    if (has_no_inodes) {
+        /* This too keeps the server from creating its reserve file. */
+        fault_files_set_quota(disk.disk, 4 * MIB);
+    }
     mock_listener_start(&disk, &mock_listener);
     server->storage = disk.storage;
     server->options = &options;
@@ -138,4 +153,20 @@ SESSIONS_TEST(a_snapshot_makes_room)
     assert_false(disk_space_wants_snapshot(server, MIB / 2));
     server->snapshots.file_bytes = 2 * MIB;
     assert_true(disk_space_wants_snapshot(server, 0));
+}
+
+SESSIONS_TEST(lack_of_inodes_is_reported_with_the_free_bytes)
+{
+    struct server *server = &session_fixture.raftd.server;
+
+    log_capture_start();
+    server->net = test_peer_create_open(1, 7)->net;
+    has_no_inodes = true;
+    look(100 * MIB, 3);
+    has_no_inodes = false;
+    assert_int_equal(server->disk_space.state, DISK_SPACE_FULL);
+    assert_logged("free_bytes=104857600 ");
+    assert_logged("why=\"no inodes left\"");
+    assert_non_null(strstr(server->status.disk_warning, "inodes"));
+    assert_non_null(strstr(disk_space_stall_reason(server), "inodes"));
 }

@@ -3,6 +3,7 @@
  * test_replica_fork.c - a child process must not keep its parent's server from
  * starting again.
  */
+#include <fcntl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -68,4 +69,25 @@ COUNTER_TEST(a_forked_child_does_not_keep_a_reopened_directory)
         replica_add(counters.servers[1], counters.addresses[0], NULL),
         REPLICA_DONE);
     restart_beside_a_child(&joiner);
+}
+
+/* posix_spawn() and system() run no fork handlers, so their child holds a copy
+ * of every descriptor until it calls exec(). dup() makes the same copies. */
+COUNTER_TEST(copied_descriptors_keep_neither_the_directory_nor_the_port)
+{
+    enum { COPIED_FDS = 64 };
+    const struct replica_settings settings =
+        counter_settings(0, counters.addresses[0]);
+    int copies[COPIED_FDS];
+
+    counter_open(0, &settings);
+    for (int fd = 0; fd < COPIED_FDS; fd++) {
+        copies[fd] = fcntl(fd, F_DUPFD, COPIED_FDS);
+    }
+    counter_close(0);
+    counters.servers[0] = replica_open(&settings);
+    for (int fd = 0; fd < COPIED_FDS; fd++) {
+        close(copies[fd]);
+    }
+    assert_non_null(counters.servers[0]);
 }
