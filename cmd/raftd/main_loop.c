@@ -3,6 +3,7 @@
  * main_loop.c - handles signals, and runs the event loop until a signal or an
  * HTTP request asks the server to stop. */
 #include <fcntl.h>
+#include <pthread.h>
 #include <signal.h>
 #include <stddef.h>
 #include <unistd.h>
@@ -70,6 +71,11 @@ void raftd_catch_signals(void)
     /* Writing to a closed connection should fail with EPIPE, not kill the
      * server. */
     signal(SIGPIPE, SIG_IGN);
+    /* A signal that the parent process blocked would never arrive. */
+    sigset_t none;
+
+    sigemptyset(&none);
+    pthread_sigmask(SIG_SETMASK, &none, NULL);
 }
 
 /* Handles SIGHUP by reloading the secrets file, as `systemctl reload` expects.

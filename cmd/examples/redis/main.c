@@ -554,6 +554,13 @@ int main(int argc, char **argv)
                 argv[0]);
         return 2;
     }
+    /* If a standard stream is closed, the next pipe or socket would take its
+     * place, and receive the log. */
+    for (int fd = STDIN_FILENO; fd <= STDERR_FILENO; fd++) {
+        if (fcntl(fd, F_GETFD) < 0 && open("/dev/null", O_RDWR) != fd) {
+            return 1;
+        }
+    }
     if (!handle_signals()) {
         perror("cannot install the signal handlers");
         return 1;

@@ -16,6 +16,7 @@
 #include "net/replica/machine_name.h"
 #include "net/replica/recovery/recovery.h"
 #include "net/replica/replica_settings.h"
+#include "net/standard_streams.h"
 
 /* Converts a storage error into the error that replica_last_error() reports,
  * and returns false. */
@@ -86,6 +87,7 @@ static struct offline *offline_open(const struct replica_settings *settings,
     struct offline *offline = calloc(1, sizeof *offline);
     char reason[REPLICA_WHY_BYTES];
 
+    net_reserve_standard_streams();
     options = options != NULL ? options : &defaults;
     if (offline != NULL &&
         !replica_settings_parse(settings, options, &offline->options, reason)) {

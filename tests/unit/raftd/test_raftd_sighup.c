@@ -5,6 +5,7 @@
  */
 #include "tests/t.h"
 
+#include <pthread.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -50,6 +51,7 @@ static int set_up(void **state)
     snprintf(program, sizeof program, "%.*s/../../raftd",
              (int)(strrchr(t_program, '/') - t_program), t_program);
     setenv("RAFTSIM", given != NULL ? given : program, 1);
+    memcpy(place + sizeof place - sizeof "XXXXXX", "XXXXXX", sizeof "XXXXXX");
     if (mkdtemp(place) == NULL) {
         return -1;
     }
@@ -81,4 +83,26 @@ TEST_AROUND(it_goes_on_until_its_terminal_is_closed, set_up, tear_down)
     assert_int_equal(waitpid(terminal.child, &status, 0), terminal.child);
     assert_true(WIFEXITED(status));
     assert_int_equal(WEXITSTATUS(status), 0);
+}
+
+static int set_up_with_sighup_blocked(void **state)
+{
+    sigset_t hangup;
+
+    sigemptyset(&hangup);
+    sigaddset(&hangup, SIGHUP);
+    pthread_sigmask(SIG_BLOCK, &hangup, NULL);
+    const int result = set_up(state);
+
+    pthread_sigmask(SIG_UNBLOCK, &hangup, NULL);
+    return result;
+}
+
+TEST_AROUND(signal_that_the_parent_blocked_still_arrives,
+            set_up_with_sighup_blocked, tear_down)
+{
+    assert_int_equal(kill(terminal.child, SIGHUP), 0);
+    wait_for_line("ignored SIGHUP");
+    pty_end(&terminal);
+    assert_int_equal(waitpid(terminal.child, NULL, 0), terminal.child);
 }
