@@ -104,7 +104,7 @@ void calls_on_status(struct calls *calls, const struct server_status *status);
  * collect.
  *
  * The event loop thread calls this after each iteration, and once more after
- * the server stops. */
+ * the server stops. The thread of call_timer.h calls it too. */
 void calls_poll(struct calls *calls);
 
 #endif

@@ -7,6 +7,7 @@
  * iteration therefore appends to the log once, writes to each socket once, and
  * wakes the disk writer thread once. Writes and reads may also wait for a later
  * iteration, to form a larger batch (batcher.h). */
+#include "net/replica/membership/referrals.h"
 #include "net/replica/server.h"
 
 enum {
@@ -181,6 +182,27 @@ static void reject_requests(struct server *server, struct request *request)
     }
 }
 
+/* Rejects each request in the list, because another cluster should serve it. A
+ * library's read or write must not be routed like the others: it would wait for
+ * a leader, and then run on this server, which leads its own cluster. */
+static void yield_requests(struct server *server, struct request *request)
+{
+    while (request != NULL) {
+        struct request *next = request_next(request);
+        char reason[STATUS_REASON_BYTES];
+
+        request_set_next(request, NULL);
+        if (request_params_of(request)->forwarding == FORWARD_UNTIL_DEADLINE) {
+            (void)join_must_yield(server, reason, sizeof reason);
+            (void)results_add_admin(server, request, REQUEST_CONFLICT, "%s",
+                                    reason);
+        } else {
+            reject_requests(server, request);
+        }
+        request = next;
+    }
+}
+
 /* Returns true if this server may take new requests from its queue. */
 static bool accepts_requests(struct server *server)
 {
@@ -197,7 +219,7 @@ static bool accepts_requests(struct server *server)
      * other cluster should serve. Otherwise their data would diverge. In
      * membership/, clones.h and self_bootstrap.c describe the two causes. */
     if (join_must_yield(server, reason, sizeof reason)) {
-        reject_requests(server, request_queue_take_all(server->request_queue));
+        yield_requests(server, request_queue_take_all(server->request_queue));
         return false;
     }
     return true;
@@ -226,6 +248,7 @@ static void step_node(struct server *server)
     snapshots_poll(server);
     forwarded_changes_poll(server);
     changes_poll(server);
+    referrals_poll(server);
     leader_transfer_poll(server);
     if (server->hooks.propose_entries != NULL) {
         server->hooks.propose_entries(server->hooks.self, net_clock_ns());

@@ -11,6 +11,7 @@
 #include "net/replica/request_queue.h"
 #include "raft/node/node.h"
 
+struct net_hello;
 struct server_status;
 
 struct server_hooks {
@@ -54,6 +55,8 @@ struct server_hooks {
      * restored the same backup as we did. The program reports the answer later,
      * through clones_poll() (membership/clones.h). */
     void (*probe_clone)(const char *http_address);
+    /* Runs when a HELLO arrives from any server, even of another cluster. */
+    void (*on_hello)(void *self, const struct net_hello *hello);
 
     /* ---- The Raft node --------------------------------------------------- */
 

@@ -13,11 +13,14 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "net/replica/call_timer.h"
 #include "net/replica/calls.h"
 #include "net/replica/last_error.h"
 #include "net/replica/machine_adapter.h"
+#include "net/replica/membership/clone_search.h"
 #include "net/replica/recovery/replica_recovery.h"
 #include "net/replica/replica_settings.h"
+#include "net/standard_streams.h"
 
 enum {
     /* The stack size of the event loop thread. The program's apply() runs
@@ -33,6 +36,8 @@ struct replica {
     const struct replica_http *hooks;
     void *http; /* handle of the HTTP server; NULL if none */
     struct calls calls;
+    struct call_timer call_timer;
+    struct clone_search clone_search;
     struct log_context log_context;
     /* The program's log callback; NULL if the log goes to stderr. */
     void (*log)(void *context, enum replica_log_level level, const char *line);
@@ -85,10 +90,25 @@ static void publish_stopped(struct replica *r)
     (void)pthread_mutex_unlock(&r->lock);
 }
 
+static void on_hello(void *self, const struct net_hello *hello)
+{
+    struct replica *r = self;
+
+    clone_search_on_hello(&r->clone_search, &r->server, hello);
+}
+
+static void search_for_clones(void *self)
+{
+    struct replica *r = self;
+
+    clone_search_poll(&r->clone_search, &r->server);
+}
+
 static void after_iteration(void *self)
 {
     struct replica *r = self;
 
+    search_for_clones(r);
     calls_poll(&r->calls);
 }
 
@@ -171,6 +191,10 @@ static int start_loop(struct replica *r)
 {
     pthread_attr_t attributes;
 
+    if (!call_timer_start(&r->call_timer, &r->calls)) {
+        return server_no_thread(r->options.advice, "the timer");
+    }
+    search_for_clones(r);
     status_publish(&r->server);
     (void)pthread_attr_init(&attributes);
     (void)pthread_attr_setstacksize(&attributes, STACK_BYTES);
@@ -185,8 +209,11 @@ static int start_loop(struct replica *r)
 static int open_all(struct replica *r, const struct replica_settings *settings,
                     const struct replica_options *options)
 {
-    const struct server_hooks hooks = {
-        .self = r, .on_status = publish, .after_iteration = after_iteration};
+    const struct server_hooks hooks = {.self = r,
+                                       .before_iteration = search_for_clones,
+                                       .on_hello = on_hello,
+                                       .on_status = publish,
+                                       .after_iteration = after_iteration};
     char reason[REPLICA_WHY_BYTES];
 
     if (!replica_settings_parse(settings, options, &r->options, reason)) {
@@ -212,6 +239,7 @@ static int open_all(struct replica *r, const struct replica_settings *settings,
  * for a server whose startup failed partway. */
 static void close_server(struct replica *r)
 {
+    call_timer_stop(&r->call_timer);
     logger_set_thread_context(&r->log_context);
     if (r->http != NULL) {
         request_queue_stop(r->server.request_queue);
@@ -245,6 +273,7 @@ struct replica *replica_open_with(const struct replica_settings *settings,
     struct replica *r = calloc(1, sizeof *r);
     sigset_t all, before;
 
+    net_reserve_standard_streams();
     (void)pthread_once(&once, open_process);
     if (r == NULL) {
         (void)server_no_memory();

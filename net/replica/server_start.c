@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "net/replica/machine_name.h"
+#include "net/replica/membership/referrals.h"
 #include "net/replica/server.h"
 
 /* Limits on the number of outstanding requests. */
@@ -86,7 +87,11 @@ static void on_hello(void *self, const struct net_hello *hello)
     struct server *server = self;
 
     server->last_reported.names_changed = true;
+    server->changes.address_update.has_new_hello = true;
     join_on_hello(server, hello);
+    if (server->hooks.on_hello != NULL) {
+        server->hooks.on_hello(server->hooks.self, hello);
+    }
 }
 
 static void on_expected_other_server(void *self, const struct net_hello *by)
@@ -107,7 +112,8 @@ static void on_switch_requested(void *self, const struct net_hello *by)
 static void on_forwarded(void *self, raft_server_id from, const uint8_t *bytes,
                          size_t byte_count)
 {
-    if (!forwarded_changes_on_message(self, from, bytes, byte_count)) {
+    if (!referrals_on_message(self, bytes, byte_count) &&
+        !forwarded_changes_on_message(self, from, bytes, byte_count)) {
         forward_on_message(self, from, bytes, byte_count);
     }
 }

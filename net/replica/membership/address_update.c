@@ -12,8 +12,9 @@
 #include "net/replica/server.h"
 
 /* Once a second, the leader checks whether any member has changed its address.
- * It updates the configuration only after three checks in a row find a change.
- * A member that moved only briefly thus causes no update. */
+ * Unless it has reached a member at a new address, it updates the configuration
+ * only after three checks in a row find a change. Its own old address, for
+ * example, may just be slow to respond. */
 enum { CHECK_INTERVAL_MS = 1000, REQUIRED_CHECKS = 3 };
 
 /* Returns true if this server is no longer at the address that the
@@ -146,17 +147,38 @@ static void propose_new_addresses(struct server *server,
     (void)server_check_step(server, raft_node_change(server->node, wanted));
 }
 
+static bool reaches_moved_member(const struct server *server)
+{
+    struct net_peer_stats peer;
+
+    for (size_t i = 0; net_peer_at(server->net, i, &peer); i++) {
+        if (peer.connected && peer.moved_to[0] != '\0') {
+            return true;
+        }
+    }
+    return false;
+}
+
 void address_update_poll(struct server *server)
 {
     struct address_update *address_update = &server->changes.address_update;
     const uint64_t now_ns = net_clock_ns();
+    const bool is_due = now_ns >= address_update->next_check_ns;
     struct raft_status status;
 
-    if (now_ns < address_update->next_check_ns) {
+    if (!is_due && !address_update->has_new_hello) {
         return;
     }
     raft_node_status(server->node, &status);
     if (status.role != RAFT_LEADER || status.changing) {
+        return;
+    }
+    /* Record a proven move at once. In a rolling restart, the next member may
+     * move within a second, and will know only the addresses in its log. */
+    const bool is_proven = reaches_moved_member(server);
+
+    address_update->has_new_hello = false;
+    if (!is_due && !is_proven) {
         return;
     }
     struct raft_change wanted = {0};
@@ -165,7 +187,7 @@ void address_update_poll(struct server *server)
     address_update->mismatch_count = address_update_build(server, &wanted)
                                          ? address_update->mismatch_count + 1
                                          : 0;
-    if (address_update->mismatch_count >= REQUIRED_CHECKS) {
+    if (address_update->mismatch_count >= (is_proven ? 1 : REQUIRED_CHECKS)) {
         address_update->mismatch_count = 0;
         propose_new_addresses(server, &wanted);
     }

@@ -30,6 +30,10 @@ struct address_update {
     /* The leader checks once a second whether any member has moved to a new
      * address. This counts how many checks in a row have found a move. */
     unsigned mismatch_count;
+    /* True if a HELLO has arrived since the leader last looked for members that
+     * it reaches at a new address. */
+    bool has_new_hello;
+    uint64_t next_referral_ns; /* see referrals.h */
 };
 
 /* A leadership transfer that an operator requested. */

@@ -13,10 +13,6 @@
 #include "net/replica/server.h"
 
 enum {
-    /* Restoring one backup on two machines creates two rival clusters. A
-     * restored server asks its peers this many times about a rival before it
-     * serves clients. One round could miss a peer that is still starting. */
-    PROBE_ROUNDS = 2,
     /* How long a restored server delays clients while it looks for a rival
      * cluster. The first round of questions always finishes, even if it takes
      * longer. */
@@ -170,7 +166,7 @@ bool clones_in_grace_period(const struct server *server)
      * began. */
     return clones->began_ns != 0 &&
            (clones->probe_count == 0 ||
-            (clones->probe_count < PROBE_ROUNDS &&
+            (clones->probe_count < CLONES_PROBE_ROUNDS &&
              net_clock_ns() - clones->began_ns < GRACE_MS * NS_PER_MS));
 }
 

@@ -26,6 +26,10 @@
 struct net_hello;
 struct server;
 
+/* A restored server asks its peers this many times about a rival before it
+ * serves clients. One round could miss a peer that is still starting. */
+enum { CLONES_PROBE_ROUNDS = 2 };
+
 /* Restoring one backup on several machines creates one cluster on each, and
  * only one may serve clients. They compare these ranks, and the highest wins.
  * On a tie, the smaller cluster id wins. */

@@ -4,6 +4,7 @@
  */
 #include <poll.h>
 #include <pthread.h>
+#include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -213,4 +214,45 @@ COUNTER_TEST(stopping_wakes_a_blocked_thread_and_closing_discards_events)
     replica_stop(replica);
     assert_int_equal(pthread_join(thread, &returned), 0);
     assert_non_null(returned);
+}
+
+static pthread_mutex_t apply_gate = PTHREAD_MUTEX_INITIALIZER;
+static atomic_bool is_applying;
+
+static void apply_behind_gate(void *state, const struct replica_write *write,
+                              char *answer)
+{
+    is_applying = true;
+    pthread_mutex_lock(&apply_gate);
+    pthread_mutex_unlock(&apply_gate);
+    counter_machine.apply(state, write, answer);
+}
+
+COUNTER_TEST(timeout_event_arrives_while_apply_is_blocked)
+{
+    static const struct replica_machine machine = {.state_bytes = sizeof(long),
+                                                   .apply = apply_behind_gate};
+    struct replica_settings settings =
+        counter_settings(0, counters.addresses[0]);
+    struct replica_event event = {0};
+    int tag;
+
+    settings.machine = &machine;
+    settings.timeout_ms = 50;
+    struct replica *const replica = counter_open(0, &settings);
+    struct pollfd watched = {.fd = replica_event_fd(replica), .events = POLLIN};
+
+    pthread_mutex_lock(&apply_gate);
+    while (!is_applying) {
+        (void)replica_write(replica, "", 0, NULL);
+    }
+    const bool has_begun = replica_begin_write(replica, "", 0, &tag);
+
+    while (event.tag != &tag && poll(&watched, 1, COUNTER_PATIENCE_MS) == 1) {
+        (void)replica_next_event(replica, &event);
+    }
+    pthread_mutex_unlock(&apply_gate);
+    assert_true(has_begun);
+    assert_ptr_equal(event.tag, &tag);
+    assert_int_equal(event.result, REPLICA_NOT_DONE);
 }

@@ -1,0 +1,65 @@
+#!/usr/bin/env bash
+# SPDX-License-Identifier: MIT
+#
+# moving_members.sh - members restart at new addresses, and are told nothing about
+# each other's. They must find each other, and the leader must record the addresses.
+# shellcheck source-path=SCRIPTDIR source=lib/e2e.bash
+. "$(dirname "$0")/lib/e2e.bash"
+
+restart_without_peers() { # number
+    "$RAFTD" -id "node$1" -haddr "${http[$1]}" -raddr "${raft[$1]}" "${timing[@]}" \
+        "${directory[$1]}" </dev/null 2>>"${log[$1]}" &
+    pid[$1]=$!
+}
+
+start_elsewhere() { # number; the member keeps its directory
+    place "$1"
+    restart_without_peers "$1"
+}
+
+lists_new_addresses() { # number
+    local listed i
+    listed=" $(shown "$1" /cluster raft) "
+    for i in 1 2 3; do
+        [[ $listed == *" ${raft[i]} "* ]] || return 1
+    done
+}
+
+expect_reunion() { # description
+    local i
+    wait_ready 10 || fail "$1: a member is stranded"
+    for i in 1 2 3; do
+        wait_until 10 lists_new_addresses $i || fail "$1: node $i lists an old address"
+    done
+    passed=$((passed + 1))
+}
+
+timing=(--election-timeout 300-600 --heartbeat 30)
+start_cluster 3
+
+# The next member of a rolling restart may stop as soon as this one is ready, so by
+# then the leader must have recorded the move. Only an election may delay that.
+term=$(stat_of "$leader" term)
+kill_node "$follower"
+start_elsewhere "$follower"
+wait_ready 10 || fail "a follower that moves is stranded"
+lists_new_addresses "$leader" || (($(stat_of "$leader" term) > term)) ||
+    fail "the follower is ready before its move is recorded"
+expect_reunion "one member moves"
+
+# The leader and a follower move at once, and know only the third member's address.
+# That member's log is behind, so it cannot become leader and record both moves.
+find_leader
+stays=$follower
+kill_node "$stays"
+comes_to "a write without the third member" true -L -XPUT -d 1 "http://${http[leader]}/v1/kv/key"
+movers=()
+for i in 1 2 3; do
+    ((i == stays)) || movers+=("$i")
+    kill_node $i
+done
+start_elsewhere "${movers[0]}"
+start_elsewhere "${movers[1]}"
+restart_without_peers "$stays"
+expect_reunion "two members move at once"
+finish

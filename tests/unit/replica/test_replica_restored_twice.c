@@ -1,0 +1,122 @@
+/* SPDX-License-Identifier: MIT
+ *
+ * test_replica_restored_twice.c - when one backup is restored on several
+ * library servers, only one of them may take writes.
+ */
+#include <poll.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "tests/unit/replica/counter_cluster.h"
+
+enum { COPIES = 3, ORIGINAL = 3 };
+
+static long restored_value;
+
+/* Restores one backup into the directories of servers 0 to 2. */
+static void restore_everywhere(void)
+{
+    struct replica_settings settings =
+        counter_settings(ORIGINAL, counters.addresses[ORIGINAL]);
+    char path[128];
+
+    snprintf(path, sizeof path, "%s/backup", counters.directories[ORIGINAL]);
+    counter_open(ORIGINAL, &settings);
+    restored_value = counter_increment(ORIGINAL);
+    counter_backup(ORIGINAL, path);
+    counter_close(ORIGINAL);
+    for (int i = 0; i < COPIES; i++) {
+        settings = counter_settings(i, counters.first_three);
+        assert_true(replica_restore(&settings, NULL, path));
+    }
+}
+
+static void open_with(int i, const char *servers)
+{
+    const struct replica_settings settings = counter_settings(i, servers);
+
+    counter_open(i, &settings);
+}
+
+static bool yields(int i)
+{
+    struct replica_status status;
+
+    replica_status(counters.servers[i], &status);
+    return strstr(status.waits_for, "made of the same data") != NULL;
+}
+
+/* Waits until exactly one of the first `count` servers does not yield, and
+ * returns its index. */
+static int await_winner(int count)
+{
+    for (int waited_ms = 0;; waited_ms += 5) {
+        int winners = 0, winner = -1;
+
+        for (int i = 0; i < count; i++) {
+            if (!yields(i)) {
+                winners++;
+                winner = i;
+            }
+        }
+        if (winners == 1) {
+            return winner;
+        }
+        assert_true(waited_ms < COUNTER_PATIENCE_MS);
+        (void)poll(NULL, 0, 5);
+    }
+}
+
+COUNTER_TEST(one_of_three_copies_serves_and_can_add_the_others)
+{
+    restore_everywhere();
+    counter_open_three();
+    const int winner = await_winner(COPIES);
+    const long value = counter_increment(winner);
+
+    assert_true(value > restored_value);
+    for (int i = 0; i < COPIES; i++) {
+        if (i != winner) {
+            assert_int_equal(replica_write(counters.servers[i], "", 0, NULL),
+                             REPLICA_NOT_DONE);
+            assert_int_equal(replica_last_error()->code,
+                             REPLICA_ERROR_REJECTED);
+            assert_null(replica_read(counters.servers[i]));
+            assert_int_equal(counter_peek(counters.servers[i]), restored_value);
+            counter_add(i);
+            assert_int_equal(counter_read(i), value);
+        }
+    }
+}
+
+/* Server 0 does not list server 1, so it must dial back to learn its rank. */
+COUNTER_TEST(copy_with_writes_wins_even_if_only_it_lists_the_other)
+{
+    char without_1[64];
+
+    snprintf(without_1, sizeof without_1, "%.31s,%.31s", counters.addresses[0],
+             counters.addresses[2]);
+    restore_everywhere();
+    open_with(1, counters.addresses[1]);
+    (void)counter_increment(1);
+    counter_close(1);
+    open_with(0, without_1);
+    open_with(1, counters.first_three);
+    assert_int_equal(await_winner(2), 1);
+}
+
+COUNTER_TEST(one_of_two_copies_with_writes_stops_serving)
+{
+    restore_everywhere();
+    for (int i = 0; i < 2; i++) {
+        open_with(i, counters.addresses[i]);
+        (void)counter_increment(i);
+        counter_close(i);
+    }
+    open_with(0, counters.first_three);
+    open_with(1, counters.first_three);
+    const int loser = 1 - await_winner(2);
+
+    assert_int_equal(replica_write(counters.servers[loser], "", 0, NULL),
+                     REPLICA_NOT_DONE);
+}
