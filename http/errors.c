@@ -33,9 +33,11 @@ const char *error_outcome_name(enum error_outcome outcome)
 /* Appends as many of the bytes as fit to the string in `text`. */
 static void append(char *text, size_t capacity, const char *bytes, size_t count)
 {
-    const size_t room = capacity - 1 - strlen(text);
+    const size_t used = strlen(text), room = capacity - 1 - used;
+    const size_t copied = count < room ? count : room;
 
-    (void)strncat(text, bytes, count < room ? count : room);
+    memcpy(text + used, bytes, copied);
+    text[used + copied] = '\0';
 }
 
 static void append_pattern(char *text, size_t capacity, const char *pattern,
