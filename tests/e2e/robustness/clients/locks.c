@@ -31,9 +31,9 @@ enum {
 };
 
 static struct lock {
-    pthread_mutex_t mutex;          /* guards the other fields */
-    const struct contender *holder; /* who believes that it has the lock */
-    uint64_t fencing_token;         /* of the latest holder */
+    pthread_mutex_t mutex;    /* guards the other fields */
+    struct contender *holder; /* who believes that it has the lock */
+    uint64_t fencing_token;   /* of the latest holder */
 } locks[LOCKS];
 
 static struct contender {
@@ -43,6 +43,9 @@ static struct contender {
     char session[SESSION_ID_BYTES];
     /* The session cannot expire before this time, on now_ms(). */
     _Atomic int64_t safe_until_ms;
+    /* Once the lock has a new holder, this one must notice by this time, on
+     * unstalled_ms(). */
+    _Atomic int64_t notice_by_ms;
 } contenders[CONTENDERS];
 
 /* For each server, how often a holder has renewed its session there and gone on
@@ -59,51 +62,39 @@ static bool is_safe(const struct contender *contender)
     return now_ms() < contender->safe_until_ms;
 }
 
-/* Waits for a former holder to notice its loss. The caller holds the mutex. */
-static void await_former_holder(struct lock *lock)
-{
-    const int64_t began_ms = unstalled_ms();
-
-    while (lock->holder != NULL && !is_safe(lock->holder) &&
-           unstalled_ms() - began_ms < NOTICE_MS) {
-        (void)pthread_mutex_unlock(&lock->mutex);
-        sleep_ms(50);
-        (void)pthread_mutex_lock(&lock->mutex);
-    }
-}
-
 /* Records a new holder. Returns false instead if the client was so slow that
  * its own session may have expired. */
-static bool begin_holding(const struct contender *contender, uint64_t token)
+static bool begin_holding(struct contender *contender, uint64_t token)
 {
     struct lock *lock = &locks[contender->lock_number];
 
     (void)pthread_mutex_lock(&lock->mutex);
-    await_former_holder(lock);
-    const bool holds = is_safe(contender);
-
-    if (holds && lock->holder != NULL) {
-        violation(CHECK_LOCKS,
-                  "a client of server %u got lock %u, but a client of server "
-                  "%u still believes that it has the lock: %s",
-                  contender->client.home + 1, contender->lock_number,
-                  lock->holder->client.home + 1,
-                  is_safe(lock->holder) ? "its session's TTL has not passed"
-                                        : "its blocking query has not ended");
+    if (!is_safe(contender)) {
+        (void)pthread_mutex_unlock(&lock->mutex);
+        return false;
     }
-    if (holds && token <= lock->fencing_token) {
+    if (lock->holder != NULL && is_safe(lock->holder)) {
+        violation(CHECK_LOCKS,
+                  "a client of server %u got lock %u, which a client of server "
+                  "%u still holds within its TTL",
+                  contender->client.home + 1, contender->lock_number,
+                  lock->holder->client.home + 1);
+    }
+    if (token <= lock->fencing_token) {
         violation(CHECK_LOCKS,
                   "the fencing token of lock %u went from %" PRIu64
                   " to %" PRIu64,
                   contender->lock_number, lock->fencing_token, token);
     }
-    if (holds) {
-        lock->holder = contender;
-        lock->fencing_token = token;
-        holdings.count++;
+    if (lock->holder != NULL) {
+        lock->holder->notice_by_ms = unstalled_ms() + NOTICE_MS;
     }
+    contender->notice_by_ms = INT64_MAX;
+    lock->holder = contender;
+    lock->fencing_token = token;
     (void)pthread_mutex_unlock(&lock->mutex);
-    return holds;
+    holdings.count++;
+    return true;
 }
 
 static void end_holding(const struct contender *contender)
@@ -168,6 +159,14 @@ static void run_job(struct contender *contender, uint64_t token)
     client_send(&contender->monitor, &query);
     while (renewals_left > 0 &&
            !client_has_reply(&contender->monitor, RENEW_MS)) {
+        if (unstalled_ms() > contender->notice_by_ms) {
+            violation(CHECK_LOCKS,
+                      "a client of server %u still believes that it holds lock "
+                      "%u, %d s after another client got it",
+                      contender->client.home + 1, contender->lock_number,
+                      NOTICE_MS / 1000);
+            break;
+        }
         if (renew(contender) == 200 && --renewals_left > 0) {
             busy_holders[contender->client.home]++;
         }
