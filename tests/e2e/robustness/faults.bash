@@ -59,7 +59,7 @@ cut_one_link() { cut_for_a_moment 'from == leader && to == follower'; }
 # Lasts until the server has ended its blocking queries. The manual gives it 3 seconds or
 # ten election timeouts, and a query that has not begun to wait has the request timeout.
 isolate_for_long() {
-    tell holder "$any"
+    tell prepare-cut "$any"
     links 'CUT * (from == any || to == any)'
     tell cut-off "$any" $((12000 + 12 * longest_timeout[any]))
     links 0

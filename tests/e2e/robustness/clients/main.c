@@ -12,8 +12,8 @@
  *   burst SERVER SERVER   write_burst()
  *   megabytes COUNT       write_megabytes()
  *   crowd SERVER          wake_crowd()
+ *   prepare-cut SERVER    let_queries_wait(), then await_lock_holder()
  *   cut-off SERVER MS     await_end_of_queries()
- *   holder SERVER         await_lock_holder()
  *   settle                await_watchers()
  *   since-stall           print ms_since_bad_stall()
  *   say TEXT              print a line with the time to stderr
@@ -125,7 +125,8 @@ static int64_t run_command(char *line)
         const unsigned server = take_server(&line);
 
         await_end_of_queries(server, take_number(&line));
-    } else if (strcmp(command, "holder") == 0) {
+    } else if (strcmp(command, "prepare-cut") == 0) {
+        let_queries_wait();
         await_lock_holder(take_server(&line));
     } else if (strcmp(command, "settle") == 0) {
         await_watchers();

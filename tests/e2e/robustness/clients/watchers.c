@@ -50,6 +50,7 @@ static struct watcher {
 } watchers[WATCHERS];
 
 static _Atomic uint64_t begun_step, acknowledged_step;
+static atomic_bool is_writer_paused;
 
 static struct tally changes = {"changes seen by all watchers", 20, 0};
 static struct tally cut_off = {"queries ended by a server that was cut off", 0,
@@ -93,6 +94,9 @@ static void *change_key(void *argument)
         acknowledged_step = step;
         await_step(step);
         changes.count++;
+        while (is_writer_paused) {
+            sleep_ms(POLL_MS);
+        }
     }
     return NULL;
 }
@@ -226,10 +230,16 @@ void start_watchers(void)
 
 /* ---- A server that is cut off -------------------------------------------- */
 
+void let_queries_wait(void)
+{
+    is_writer_paused = true;
+    sleep_ms(PROBE_MS);
+    await_watchers();
+    sleep_ms(PROBE_MS);
+}
+
 void await_end_of_queries(unsigned server, int64_t limit_ms)
 {
-    /* Let the responses arrive that the server sent before it was cut off. */
-    sleep_ms(PROBE_MS);
     const int64_t began_ms = unstalled_ms();
     unsigned ended_before[WATCHERS];
     bool waits[WATCHERS];
@@ -239,6 +249,7 @@ void await_end_of_queries(unsigned server, int64_t limit_ms)
         waits[i] =
             watchers[i].waits_at == server && !watchers[i].query->is_stale;
     }
+    is_writer_paused = false;
     for (size_t i = 0; i < WATCHERS; i++) {
         int64_t waited_ms = 0;
 

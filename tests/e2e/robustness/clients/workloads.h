@@ -32,6 +32,9 @@ void start_transactions(void);
 void start_watchers(void);
 /* Waits until every watcher has seen the latest change. */
 void await_watchers(void);
+/* Stops changing the key until the next await_end_of_queries(), so that every
+ * watcher has a query waiting at its own server. */
+void let_queries_wait(void);
 /* Waits until no linearizable blocking query is left at a server that has just
  * been cut off. It is a violation if that takes longer than limit_ms. */
 void await_end_of_queries(unsigned server, int64_t limit_ms);
