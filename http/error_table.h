@@ -119,6 +119,14 @@ ERROR(SESSION_LIST_TOO_LONG, "response_too_large", 413, NOT_EXECUTED,
 
 /* ---- Access -------------------------------------------------------------- */
 
+ERROR(HTTPS_REQUIRED, "https_required", 400, NOT_EXECUTED, NULL,
+      "this port serves only HTTPS: use https://")
+ERROR(CERTIFICATE_REQUIRED, "certificate_required", 403, NOT_EXECUTED, NULL,
+      "a client certificate is required: give one with curl --cert or raftctl "
+      "--cert-file")
+ERROR(PRIVATE_PORT, "private_port", 403, NOT_EXECUTED, NULL,
+      "this port is internal to the server: connect to the server's HTTP "
+      "address")
 ERROR(TOKEN_REQUIRED, "invalid_token", 401, NOT_EXECUTED, NULL,
       "a valid token is needed: curl -u NAME:TOKEN{}")
 ERROR(TOKEN_UNKNOWN_TO_LEADER, "invalid_token", 401, NOT_EXECUTED, NULL,

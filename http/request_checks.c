@@ -14,7 +14,8 @@
  * violate RFC 9112.
  *
  * Requests for "*", or for an absolute URL with a different port, never get
- * here. The HTTP library drops them without a response. */
+ * here. The HTTP library drops them without a response (but see
+ * https/gate.c). */
 #include <ctype.h>
 #include <string.h>
 #include <strings.h>
@@ -208,9 +209,9 @@ static bool has_safe_host(const struct http_request *request,
     const char *target = request->info->request_uri;
 
     if (target != request->path) {
-        const char *host = target + strlen("http://");
+        const char *host = strchr(target, '/') + strlen("//");
 
-        return strncasecmp(target, WORD("http://")) == 0 &&
+        return strncasecmp(target, WORD("http")) == 0 &&
                is_safe_name(request->http, host,
                             (size_t)(request->path - host));
     }
@@ -221,7 +222,7 @@ static bool has_safe_host(const struct http_request *request,
 }
 
 /* Returns true if the Origin header is missing or matches Host. An https origin
- * is accepted too, because a proxy in front of us may terminate TLS. */
+ * is accepted even over HTTP, because a proxy may terminate TLS. */
 static bool is_same_origin(const struct seen *seen)
 {
     const char *host = seen->origin;

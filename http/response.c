@@ -164,7 +164,7 @@ static char *put_connection(char *to, struct http_request *request)
     const bool body_left =
         !request->body_read && (request->body_bytes > 0 || request->chunked);
 
-    if (!request->keep_alive || body_left ||
+    if (!request->keep_alive || request->is_last || body_left ||
         http_workers_are_scarce(request->http)) {
         request->keep_alive = false;
         mg_disable_connection_keep_alive(request->connection);

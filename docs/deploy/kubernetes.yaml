@@ -7,6 +7,10 @@
 # Clients connect to http://raftd:8081 with a token from the secrets file. Once all three
 # pods are ready, follow the comment about RAFTD_JOIN below.
 #
+# For HTTPS (docs/operations.md), add a certificate for raftd and for
+# *.raftd-pods.NAMESPACE.svc.cluster.local to the secret, set RAFTD_TLS_CERT, RAFTD_TLS_KEY
+# and RAFTD_TLS_CA to its files, and add `scheme: HTTPS` to the three probes.
+#
 # This file has never been run in Kubernetes. tests/e2e/kubernetes.sh reads it and starts
 # three real servers as Kubernetes would: with these settings (except the timeouts), in
 # the same order, with DNS names that resolve late, and with the permissions that a
@@ -68,8 +72,10 @@ spec:
             - {name: RAFTD_ID, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: SPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
             - {name: PODS, value: "raftd-pods.$(SPACE).svc.cluster.local"}
-            - {name: RAFTD_HADDR, value: "0.0.0.0:8081"}
-            - {name: RAFTD_RADDR, value: "0.0.0.0:9081"}
+            # [::] accepts IPv6 and IPv4. If your pods have only IPv4, 0.0.0.0 serves plain
+            # HTTP faster, and also works on a kernel without IPv6.
+            - {name: RAFTD_HADDR, value: "[::]:8081"}
+            - {name: RAFTD_RADDR, value: "[::]:9081"}
             - {name: RAFTD_HTTP_ADVERTISE, value: "$(RAFTD_ID).$(PODS):8081"}
             - {name: RAFTD_RAFT_ADVERTISE, value: "$(RAFTD_ID).$(PODS):9081"}
             - {name: RAFTD_SECRETS, value: "/etc/raftd/secrets"}

@@ -17,11 +17,9 @@ PATH=${RAFTD%/*}:$PATH
 export RAFTD_ELECTION_TIMEOUT=1000-2000 # as timing in e2e.bash
 [[ $work == /* ]] || work=$PWD/$work
 mkdir -p "$work/etc" "$work/lib" "$work/backups"
-free_port
-https=$host:$port
-place_here=(-e "s:/etc/(raftd|stunnel|cron.d|prometheus):$work/etc:g"
+place_here=(-e "s:/etc/(raftd|cron.d|prometheus):$work/etc:g"
     -e "s:/var/lib/raftd:$work/lib:g" -e "s:/var/backups:$work/backups:g"
-    -e 's:/usr/bin/::g' -e "s/= 8443/= $https/")
+    -e 's:/usr/bin/::g')
 for i in 1 2 3 4; do
     place "$i"
     place_here+=(-e "s/10[.]0[.]0[.]$i:8081/${http[i]}/g"
@@ -69,21 +67,10 @@ is_member() { # number: once, as the one that it replaces is listed, too
 await_member() { # number
     wait_until 20 is_member "$1" || fail "node $1 is not let in"
 }
-serves_https() {
-    curl -fsSk -u "ops:$(token)" "https://$https/cluster" >"$work/said"
-}
-start_proxy() { # if there is one
-    { command -v stunnel && command -v openssl; } >"$work/said" || return 0
-    openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes \
-        -subj /CN=kv -keyout "$work/etc/privkey.pem" -out "$work/etc/fullchain.pem"
-    stunnel "$work/etc/raftd.conf" </dev/null >"$work/stunnel.log" 2>&1 &
-    wait_until 10 serves_https || fail "no HTTPS: $(<"$work/stunnel.log")"
-}
 systemctl() { # verb, perhaps --now, unit
     local i=${!#}
     i=${i#raftd@node}
     case $1:$i in
-    enable:stunnel@raftd) start_proxy ;;
     start:[1-4] | enable:[1-4]) start_unit "$i" ;;
     stop:[1-4]) stop_unit "$i" ;;
     disable:[1-4]) # that machine has started again
@@ -232,7 +219,7 @@ is_refused() {
     request "http://${http[1]}/key" -d '{"k":"w"}'
     [[ $status == 401 ]]
 }
-before_Serve_HTTPS() {
+before_Rolling_upgrade_and_downgrade() {
     wait_until 10 is_refused || fail "anybody may write"
     passed=$((passed + 1))
     with_secrets "$work/etc/secrets"
@@ -287,6 +274,7 @@ same "the alerts in monitoring.md" "$(first_column monitoring.md Alerts)" \
 
 # Node 2 has a snapshot by now, so it exports every metric that this system supports.
 first_column monitoring.md Metrics >"$work/metrics"
+sed -i.old /http_certificate_expiry/d "$work/metrics" # exported only with HTTPS
 [[ -e /proc/self/statm ]] || sed -i.old /process_resident_memory_bytes/d "$work/metrics"
 same "the metrics in monitoring.md" "$(<"$work/metrics")" \
     "$(curl -fsS -u "ops:$(token)" "http://${http[2]}/metrics" |

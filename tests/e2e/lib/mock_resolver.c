@@ -2,8 +2,7 @@
  *
  * mock_resolver.c - replaces the C library's resolver in the programs in
  * $(B)/names/, so that tests need no DNS. A name resolves while the folder
- * $TEST_NAMES has a symbolic link of that name, whose target is an IPv4
- * address.
+ * $TEST_NAMES has a symbolic link of that name, whose target is an IP address.
  */
 #include <arpa/inet.h>
 #include <netdb.h>
@@ -17,10 +16,11 @@ int getaddrinfo(const char *host, const char *port,
                 const struct addrinfo *hints, struct addrinfo **list)
 {
     const char *folder = getenv("TEST_NAMES");
-    char path[4096], number[INET_ADDRSTRLEN] = "";
+    char path[4096], number[INET6_ADDRSTRLEN] = "";
     struct found {
         struct addrinfo info;
-        struct sockaddr_in address;
+        struct sockaddr_in v4;
+        struct sockaddr_in6 v6;
     } *const found = calloc(1, sizeof(*found));
 
     if (found == NULL) {
@@ -31,17 +31,22 @@ int getaddrinfo(const char *host, const char *port,
         snprintf(path, sizeof(path), "%s/%s", folder, host);
         host = readlink(path, number, sizeof(number) - 1) > 0 ? number : host;
     }
-    if (inet_pton(AF_INET, host, &found->address.sin_addr) != 1) {
+    found->v4.sin_family = AF_INET;
+    found->v6.sin6_family = AF_INET6;
+    found->v4.sin_port = found->v6.sin6_port =
+        htons(port != NULL ? (uint16_t)strtoul(port, NULL, 10) : 0);
+    if (inet_pton(AF_INET, host, &found->v4.sin_addr) == 1) {
+        found->info.ai_addr = (struct sockaddr *)&found->v4;
+        found->info.ai_addrlen = sizeof(found->v4);
+    } else if (inet_pton(AF_INET6, host, &found->v6.sin6_addr) == 1) {
+        found->info.ai_addr = (struct sockaddr *)&found->v6;
+        found->info.ai_addrlen = sizeof(found->v6);
+    } else {
         free(found);
         return EAI_NONAME;
     }
-    found->address.sin_family = AF_INET;
-    found->address.sin_port =
-        htons(port != NULL ? (uint16_t)strtoul(port, NULL, 10) : 0);
-    found->info.ai_family = AF_INET;
+    found->info.ai_family = found->info.ai_addr->sa_family;
     found->info.ai_socktype = SOCK_STREAM;
-    found->info.ai_addr = (struct sockaddr *)&found->address;
-    found->info.ai_addrlen = sizeof(found->address);
     *list = &found->info;
     return 0;
 }

@@ -102,8 +102,8 @@ bool narrow_link_start(const char *from, const char *to)
 {
     struct net_resolved near, far;
 
-    if (!net_resolve(from, NET_RESOLVE_IPV4, &near) ||
-        !net_resolve(to, NET_RESOLVE_IPV4, &far)) {
+    if (!net_resolve(from, NET_RESOLVE_NAME, &near) ||
+        !net_resolve(to, NET_RESOLVE_NAME, &far)) {
         return false;
     }
     const int listener = open_socket();

@@ -1,0 +1,249 @@
+/* SPDX-License-Identifier: MIT
+ *
+ * tls_context.c - checks the certificates and the key, and chooses the TLS
+ * settings. */
+#include "http/https/tls_context.h"
+
+#include <openssl/err.h>
+#include <openssl/x509v3.h>
+#include <stdio.h>
+#include <time.h>
+
+#include "http/https/tls_session.h"
+
+bool pem_file_fail(const struct pem_file *file, const char *cause,
+                   char error[CERTIFICATES_ERROR_BYTES])
+{
+    (void)snprintf(error, CERTIFICATES_ERROR_BYTES, "%.250s: %.250s",
+                   file->path, cause);
+    return false;
+}
+
+/* ---- The period of validity ---------------------------------------------- */
+
+static bool fail_with_time(const struct pem_file *file, const char *cause,
+                           const ASN1_TIME *when,
+                           char error[CERTIFICATES_ERROR_BYTES])
+{
+    struct tm parts = {0};
+    char date[32] = "", text[128];
+
+    (void)ASN1_TIME_to_tm(when, &parts);
+    (void)strftime(date, sizeof(date), "%Y-%m-%d %H:%M:%S", &parts);
+    (void)snprintf(text, sizeof(text), "%s %s UTC", cause, date);
+    return pem_file_fail(file, text, error);
+}
+
+bool tls_context_is_current(const SSL_CTX *context, const struct pem_file *file,
+                            char error[CERTIFICATES_ERROR_BYTES])
+{
+    const X509 *own = SSL_CTX_get0_certificate(context);
+
+    if (own != NULL && X509_cmp_current_time(X509_get0_notAfter(own)) <= 0) {
+        return fail_with_time(file, "the certificate expired on",
+                              X509_get0_notAfter(own), error);
+    }
+    if (own != NULL && X509_cmp_current_time(X509_get0_notBefore(own)) >= 0) {
+        return fail_with_time(file, "the certificate is not valid before",
+                              X509_get0_notBefore(own), error);
+    }
+    return true;
+}
+
+uint64_t tls_context_expiry_s(const SSL_CTX *context)
+{
+    const X509 *own = SSL_CTX_get0_certificate(context);
+    const struct tm epoch = {.tm_year = 70, .tm_mday = 1};
+    struct tm expiry;
+    int days = 0, seconds = 0;
+
+    if (own == NULL || !ASN1_TIME_to_tm(X509_get0_notAfter(own), &expiry) ||
+        !OPENSSL_gmtime_diff(&days, &seconds, &epoch, &expiry)) {
+        return 0;
+    }
+    return (uint64_t)days * 24 * 3600 + (uint64_t)seconds;
+}
+
+/* ---- The three files ----------------------------------------------------- */
+
+/* Without a passphrase, OpenSSL would ask for one on the terminal. */
+static char no_passphrase[] = "";
+
+/* Returns the file's certificates, of which there is at least one, or NULL with
+ * a message. */
+static STACK_OF(X509) * parse_certificates(const struct pem_file *file,
+                                           char error[CERTIFICATES_ERROR_BYTES])
+{
+    BIO *text = BIO_new_mem_buf(file->bytes, (int)file->byte_count);
+    STACK_OF(X509) *list = sk_X509_new_null();
+
+    ERR_clear_error();
+    while (text != NULL && list != NULL) {
+        X509 *next = PEM_read_bio_X509(text, NULL, NULL, no_passphrase);
+
+        if (next == NULL || sk_X509_push(list, next) == 0) {
+            X509_free(next);
+            break;
+        }
+    }
+    (void)BIO_free(text);
+    /* This is how OpenSSL reports that no further certificate begins. */
+    const bool is_at_end =
+        ERR_GET_REASON(ERR_peek_last_error()) == PEM_R_NO_START_LINE;
+
+    if (is_at_end && sk_X509_num(list) > 0) {
+        ERR_clear_error();
+        return list;
+    }
+    sk_X509_pop_free(list, X509_free);
+    (void)pem_file_fail(file,
+                        is_at_end ? "the file has no certificate in PEM format"
+                                  : "a certificate is damaged or cut off",
+                        error);
+    return NULL;
+}
+
+static bool use_certificate(SSL_CTX *context, const struct pem_file *file,
+                            char error[CERTIFICATES_ERROR_BYTES])
+{
+    STACK_OF(X509) *chain = parse_certificates(file, error);
+
+    if (chain == NULL) {
+        return false;
+    }
+    X509 *own = sk_X509_shift(chain);
+    const bool is_used = SSL_CTX_use_certificate(context, own) == 1 &&
+                         SSL_CTX_set1_chain(context, chain) == 1;
+
+    X509_free(own);
+    sk_X509_pop_free(chain, X509_free);
+    return is_used ? tls_context_is_current(context, file, error)
+                   : pem_file_fail(file, tls_last_reason(), error);
+}
+
+static bool use_key(SSL_CTX *context,
+                    const struct pem_file files[PEM_FILE_COUNT],
+                    char error[CERTIFICATES_ERROR_BYTES])
+{
+    const struct pem_file *file = &files[PEM_KEY];
+    BIO *text = BIO_new_mem_buf(file->bytes, (int)file->byte_count);
+    EVP_PKEY *key =
+        text != NULL ? PEM_read_bio_PrivateKey(text, NULL, NULL, no_passphrase)
+                     : NULL;
+    char mismatch[250];
+
+    (void)BIO_free(text);
+    if (key == NULL) {
+        return pem_file_fail(
+            file, "the file has no unencrypted private key in PEM format",
+            error);
+    }
+    const bool matches =
+        X509_check_private_key(SSL_CTX_get0_certificate(context), key) == 1 &&
+        SSL_CTX_use_PrivateKey(context, key) == 1;
+
+    EVP_PKEY_free(key);
+    (void)snprintf(mismatch, sizeof(mismatch),
+                   "the key does not match the certificate in %.200s",
+                   files[PEM_CERTIFICATE].path);
+    return matches || pem_file_fail(file, mismatch, error);
+}
+
+static bool trust(SSL_CTX *context, const struct pem_file *file,
+                  char error[CERTIFICATES_ERROR_BYTES])
+{
+    X509_STORE *store = SSL_CTX_get_cert_store(context);
+
+    if (file->path == NULL) {
+        /* If this fails, nobody is trusted, and each handshake says so. */
+        (void)SSL_CTX_set_default_verify_paths(context);
+        return true;
+    }
+    STACK_OF(X509) *authorities = parse_certificates(file, error);
+    bool is_added = authorities != NULL;
+
+    for (int i = 0; is_added && i < sk_X509_num(authorities); i++) {
+        is_added = X509_STORE_add_cert(store, sk_X509_value(authorities, i)) ||
+                   pem_file_fail(file, tls_last_reason(), error);
+    }
+    sk_X509_pop_free(authorities, X509_free);
+    /* Trust an intermediate authority without its root, as curl and Go do. */
+    (void)X509_STORE_set_flags(store, X509_V_FLAG_PARTIAL_CHAIN);
+    return is_added;
+}
+
+/* Servers that verify clients present their own certificate to each other. */
+static bool verify_clients(SSL_CTX *context, const struct pem_file *file,
+                           char error[CERTIFICATES_ERROR_BYTES])
+{
+    X509 *own = SSL_CTX_get0_certificate(context);
+
+    SSL_CTX_set_verify(context, SSL_VERIFY_PEER, NULL);
+    return (X509_get_extended_key_usage(own) & XKU_SSL_CLIENT) != 0 ||
+           pem_file_fail(file,
+                         "the certificate's extended key usage lacks "
+                         "clientAuth, so other servers would reject it",
+                         error);
+}
+
+/* ---- The context --------------------------------------------------------- */
+
+static bool choose_settings(SSL_CTX *context)
+{
+    /* Many clients close without a TLS alert. That cannot truncate a request
+     * unnoticed, because HTTP marks the end of each. */
+    (void)SSL_CTX_set_options(context, SSL_OP_IGNORE_UNEXPECTED_EOF |
+                                           SSL_OP_NO_RENEGOTIATION |
+                                           SSL_OP_NO_TICKET);
+    /* Sessions are never resumed, so every connection is checked against the
+     * current files. */
+    (void)SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
+    (void)SSL_CTX_set_num_tickets(context, 0);
+    /* Send the chain as it is in the file. By default, OpenSSL would rebuild
+     * and verify it in every handshake. */
+    (void)SSL_CTX_set_mode(context, SSL_MODE_NO_AUTO_CHAIN);
+    /* Read a record's header and its payload with one system call. */
+    (void)SSL_CTX_set_read_ahead(context, 1);
+    /* Keep a stricter minimum from the system's OpenSSL configuration. Like TLS
+     * 1.3, TLS 1.2 gets only ciphers with forward secrecy and AEAD. */
+    return (SSL_CTX_get_min_proto_version(context) >= TLS1_2_VERSION ||
+            SSL_CTX_set_min_proto_version(context, TLS1_2_VERSION) == 1) &&
+           SSL_CTX_set_cipher_list(context, "ECDHE+AESGCM:ECDHE+CHACHA20") == 1;
+}
+
+static bool use_files(SSL_CTX *context,
+                      const struct pem_file files[PEM_FILE_COUNT],
+                      bool verifies_clients,
+                      char error[CERTIFICATES_ERROR_BYTES])
+{
+    const struct pem_file *own = &files[PEM_CERTIFICATE];
+
+    if (own->path != NULL &&
+        (!use_certificate(context, own, error) ||
+         !use_key(context, files, error) ||
+         (verifies_clients && !verify_clients(context, own, error)))) {
+        return false;
+    }
+    return trust(context, &files[PEM_AUTHORITY], error);
+}
+
+SSL_CTX *tls_context_create(const struct pem_file files[PEM_FILE_COUNT],
+                            bool verifies_clients,
+                            char error[CERTIFICATES_ERROR_BYTES])
+{
+    /* By default, exit() would free OpenSSL's state, while other threads may
+     * still be using it. */
+    (void)OPENSSL_init_ssl(OPENSSL_INIT_NO_ATEXIT, NULL);
+    ERR_clear_error();
+    SSL_CTX *context = SSL_CTX_new(TLS_method());
+
+    if (context == NULL || !choose_settings(context)) {
+        (void)snprintf(error, CERTIFICATES_ERROR_BYTES,
+                       "cannot set up OpenSSL: %s", tls_last_reason());
+    } else if (use_files(context, files, verifies_clients, error)) {
+        return context;
+    }
+    SSL_CTX_free(context);
+    ERR_clear_error();
+    return NULL;
+}

@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: MIT
+ *
+ * tls_context.h - turns the contents of PEM files into an OpenSSL context,
+ * which holds the certificates and the TLS settings. Only certificates.c
+ * includes this header. Any thread may call these functions. */
+#ifndef HTTP_HTTPS_TLS_CONTEXT_H
+#define HTTP_HTTPS_TLS_CONTEXT_H
+
+#include <openssl/ssl.h>
+
+#include "http/https/certificates.h"
+
+enum { PEM_CERTIFICATE, PEM_KEY, PEM_AUTHORITY, PEM_FILE_COUNT };
+
+struct pem_file {
+    const char *path; /* NULL if the file was not given */
+    char *bytes;
+    size_t byte_count;
+};
+
+/* Writes "PATH: CAUSE" to `error`, and returns false. */
+bool pem_file_fail(const struct pem_file *file, const char *cause,
+                   char error[CERTIFICATES_ERROR_BYTES]);
+
+/* Returns a context for both ends of a connection, which the caller must free.
+ * On failure, returns NULL with a message in `error`. */
+SSL_CTX *tls_context_create(const struct pem_file files[PEM_FILE_COUNT],
+                            bool verifies_clients,
+                            char error[CERTIFICATES_ERROR_BYTES]);
+
+/* Returns false, with a message about `file`, if the context's own certificate
+ * has expired or is not valid yet. */
+bool tls_context_is_current(const SSL_CTX *context, const struct pem_file *file,
+                            char error[CERTIFICATES_ERROR_BYTES]);
+
+/* Returns when the context's own certificate expires, in seconds since 1970, or
+ * 0 if it has none. */
+uint64_t tls_context_expiry_s(const SSL_CTX *context);
+
+#endif

@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: MIT
+ *
+ * tls_session.h - the TLS state of one connection. Only certificates.c includes
+ * this header; everything else uses a struct stream. */
+#ifndef HTTP_HTTPS_TLS_SESSION_H
+#define HTTP_HTTPS_TLS_SESSION_H
+
+#include <openssl/ssl.h>
+
+#include "http/https/stream.h"
+
+extern const struct tls_session_ops tls_session_ops;
+
+/* Creates a session on the socket `fd`, as a client of `host`, or as a server
+ * if `host` is NULL. The session holds its own reference to the context.
+ * Returns NULL if memory runs out. Free it with tls_session_ops.end(). */
+struct tls_session *tls_session_open(SSL_CTX *context, int fd,
+                                     const char *host);
+
+/* Describes the oldest error in this thread's OpenSSL error queue. The result
+ * is a constant string. */
+const char *tls_last_reason(void);
+
+#endif

@@ -1,0 +1,60 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: MIT
+# shellcheck disable=SC2034,SC2154 # the variables are shared with e2e.bash and the tests
+#
+# https.bash - certificates and requests for tests of HTTPS and IPv6. Source it after
+# e2e.bash. It needs the openssl program.
+
+[[ $work == /* ]] || work=$PWD/$work
+scheme=http    # what `request` uses in place of http://
+curl_flags=()  # further arguments for each request
+
+# Creates $work/NAME.pem and $work/NAME.key. Without an issuer, it is an authority.
+issue_certificate() { # name, issuer, subject alternative names
+    local issuer=(-addext keyUsage=keyCertSign)
+    [[ $# == 1 ]] || issuer=(-CA "$work/$2.pem" -CAkey "$work/$2.key"
+        -addext basicConstraints=CA:false -addext "subjectAltName=$3")
+    openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 30 \
+        -subj "/CN=$1" "${issuer[@]}" -keyout "$work/$1.key" -out "$work/$1.pem" \
+        2>"$work/said" || fail "openssl: $(<"$work/said")"
+}
+
+# Sets ${tls[@]} to the flags of a server with the certificate NAME, signed by "ca".
+use_certificate() { # name
+    tls=(--tls-cert "$work/$1.pem" --tls-key "$work/$1.key" --tls-ca "$work/ca.pem")
+}
+
+# Replaces the function of e2e.bash, which speaks only plain HTTP over IPv4. The URL
+# must be the last argument.
+request() { # arguments of curl
+    local url=${!#}
+    : >"$work/body"
+    status=$(curl -gs -m $((60 * PATIENCE)) -D "$work/head" -o "$work/body" \
+        -w '%{http_code}' ${authorization:+-H "${authorization%$'\r\n'}"} \
+        "${curl_flags[@]}" "${@:1:$#-1}" "${url/#http:/$scheme:}") || true
+    head=$(tr -d '\r' <"$work/head") body=$(tr -d '\0' <"$work/body")
+}
+
+# Moves a node's two addresses to ::1.
+move_to_ipv6() { # number
+    http[$1]="[::1]:${http[$1]##*:}" raft[$1]="[::1]:${raft[$1]##*:}"
+}
+
+# Writes, at every running node, a value so large that followers forward it over HTTP.
+write_everywhere() { # what
+    local i
+    [[ -e $work/large ]] || head -c 100000 /dev/urandom >"$work/large"
+    wait_ready 20 || fail "$1: the cluster does not get ready"
+    for i in "${!pid[@]}"; do
+        [[ -z ${pid[i]} ]] || comes_to "$1: a write at node $i" true \
+            -XPUT --data-binary "@$work/large" "http://${http[i]}/v1/kv/large"
+    done
+}
+
+# Runs raftctl until it succeeds, because an election may come at any time. Its output
+# is in $said.
+ctl() { # arguments
+    wait_until 10 try_ctl "$@" || fail "raftctl $*: $said"
+    passed=$((passed + 1))
+}
+try_ctl() { said=$("${RAFTD%/*}/raftctl" "$@" 2>&1); }

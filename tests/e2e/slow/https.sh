@@ -1,0 +1,105 @@
+#!/usr/bin/env bash
+# SPDX-License-Identifier: MIT
+#
+# https.sh - takes a running cluster from a TLS proxy to HTTPS with client certificates,
+# one server at a time, as docs/operations.md describes. It needs openssl and stunnel.
+# shellcheck source-path=SCRIPTDIR source=../lib/e2e.bash
+. "$(dirname "$0")/../lib/e2e.bash"
+# shellcheck source-path=SCRIPTDIR source=../lib/https.bash
+. "$(dirname "$0")/../lib/https.bash"
+
+# shellcheck disable=SC2086 # a word for each name
+unset ${!CONSUL_@} ${!RAFTCTL_@}
+
+# The manual's commands create the authority, and the certificate of all servers.
+# shellcheck disable=SC2016 # the backticks are Markdown
+sed -n '/^## Serve HTTPS/,/```$/p' docs/operations.md |
+    sed -e '1,/```sh/d' -e '$d' -e "s/10.0.0.1/$host/" >"$work/commands"
+(cd "$work" && sh -e commands 2>said) || fail "the manual's commands: $(<"$work/said")"
+issue_certificate client ca DNS:client
+use_certificate node1
+curl_flags=(--cacert "$work/ca.pem")
+"$RAFTD" --new-secrets >"$work/secrets"
+chmod 600 "$work/secrets"
+with_secrets "$work/secrets"
+
+restart_each() { # what, flags
+    local i
+    for i in 1 2 3; do
+        stop_node $i
+        same "$1: exit code of node $i" "$code" 0
+        start_node $i "${@:2}"
+        write_everywhere "$1, up to node $i"
+    done
+}
+
+has_logged() { grep -q "$2" "${log[$1]}"; } # number, pattern
+
+# ---- A server with unusable files does not start -----------------------------------
+use_nodes 3
+run_raftd -haddr "${http[1]}" -raddr "${raft[1]}" "${tls[@]:0:2}" \
+    --tls-key "$work/client.key" "$work/unused"
+like "a mismatched key" "$code $said" '78 *client.key: the key does not match*node1.pem*'
+
+# ---- raftctl through TLS proxies ---------------------------------------------------
+start_cluster 3
+write_everywhere "plain HTTP"
+printf '%s\n' 'foreground = yes' "cert = $work/node1.pem" "key = $work/node1.key" \
+    >"$work/stunnel.conf"
+proxy=()
+for i in 1 2 3; do
+    free_port
+    proxy[i]=$host:$port
+    printf '%s\n' "[node$i]" "accept = ${proxy[i]}" "connect = ${http[i]}" >>"$work/stunnel.conf"
+done
+stunnel "$work/stunnel.conf" </dev/null >"$work/stunnel.log" 2>&1 &
+export RAFTCTL_CA_FILE=$work/ca.pem
+export RAFTCTL_SERVER=${proxy[follower]},${proxy[1]},${proxy[2]},${proxy[3]}
+ctl put a 1
+ctl status --check
+ctl backup "$work/through-proxy.snap"
+refuses_the_redirect() {
+    rm -f "$work/refused.snap"
+    find_leader && ! try_ctl --server "${proxy[follower]}" backup "$work/refused.snap" &&
+        [[ $said == *'follows no redirect from HTTPS to HTTP'* ]]
+}
+wait_until 10 refuses_the_redirect || fail "a redirect to http://: $said"
+
+# ---- The switch --------------------------------------------------------------------
+restart_each "both schemes" "${tls[@]}" --allow-plain-http
+scheme=https
+restart_each "only HTTPS" "${tls[@]}"
+scheme=http request "http://${http[1]}/v1/kv/a"
+same "plain HTTP" "$status $(header Raft-Error)" '400 https_required'
+
+tls+=(--tls-verify-clients)
+curl_flags+=(--cert "$work/client.pem" --key "$work/client.key")
+export RAFTCTL_CERT_FILE=$work/client.pem RAFTCTL_KEY_FILE=$work/client.key
+restart_each "client certificates" "${tls[@]}"
+same "a probe without a client certificate" \
+    "$(curl -s --cacert "$work/ca.pem" "https://${http[1]}/livez")" ok
+
+# ---- Joining and raftctl -----------------------------------------------------------
+find_leader || fail "nobody leads"
+start_blank 4 -join "${http[follower]}" "${tls[@]}"
+write_everywhere "after a join"
+RAFTCTL_SERVER=https://${http[4]}
+ctl status --check
+ctl backup "$work/direct.snap"
+ctl lock locks/a echo held
+same "a command under a lock" "$said" held
+
+# ---- Reloading ---------------------------------------------------------------------
+echo broken >"$work/node1.pem"
+wait_until 10 has_logged 1 'reload failed.*node1.pem: the file has no certificate' ||
+    fail "a broken certificate is not logged"
+write_everywhere "with a broken file"
+issue_certificate node1 ca DNS:elsewhere
+rejects_the_name() {
+    ! try_ctl member && [[ $said == *'certificate rejected: IP address mismatch'* ]]
+}
+wait_until 10 rejects_the_name || fail "a certificate for another name: $said"
+issue_certificate node1 ca "IP:$host"
+write_everywhere "with a renewed certificate"
+
+finish

@@ -1,0 +1,72 @@
+#!/usr/bin/env bash
+# SPDX-License-Identifier: MIT
+#
+# ipv6.sh - moves a running cluster from 127.0.0.1 to ::1, one server at a time, and
+# then tries raftctl, raftbench, host names and the library over IPv6. It is not part of
+# `make test`, because many containers have no ::1.
+# shellcheck source-path=SCRIPTDIR source=../lib/e2e.bash
+. "$(dirname "$0")/../lib/e2e.bash"
+# shellcheck source-path=SCRIPTDIR source=../lib/https.bash
+. "$(dirname "$0")/../lib/https.bash"
+
+programs=${RAFTD%/*}
+RAFTD=$programs/names/raftd # resolves names with lib/mock_resolver.c
+export TEST_NAMES=$work/names
+mkdir "$TEST_NAMES"
+ln -s ::1 "$TEST_NAMES/six"
+curl_flags=(--connect-to 'six::[::1]:')
+
+lists() { try_ctl --server "${http[$1]}" member && [[ $said == *"$2"* ]]; } # number, text
+
+start_cluster 3
+for i in 1 2 3; do
+    stop_node $i
+    move_to_ipv6 $i
+    peers=${raft[i]}
+    start_node $i
+    for n in 1 2 3; do
+        wait_until 20 lists $n "${raft[i]}" || fail "node $n lacks node $i's address: $said"
+    done
+    write_everywhere "IPv6 up to node $i"
+done
+
+find_leader || fail "nobody leads"
+comes_to "a redirect" '' -L -d '{"a":"1"}' "http://${http[follower]}/key"
+ctl --server "[0:0:0:0:0:0:0:1]:${http[1]##*:}" get a
+same "an address in its long form" "$said" 1
+ctl --server "localhost:${http[1]##*:}" get a
+same "localhost" "$said" 1
+bench() { "$programs/raftbench" --targets "${http[follower]}" --duration 1 >"$work/said" 2>&1; }
+wait_until 10 bench || fail "raftbench: $(<"$work/said")"
+
+# ---- A name that has only an IPv6 address -------------------------------------------
+place 4
+http[4]=six:${http[4]##*:} raft[4]=six:${raft[4]##*:}
+"$RAFTD" -id node4 -haddr "${http[4]}" -raddr "${raft[4]}" -join "${http[3]}" \
+    "${timing[@]}" "${directory[4]}" </dev/null 2>>"${log[4]}" &
+pid[4]=$!
+write_everywhere "after a join"
+ctl --server "${http[4]}" transfer node4
+write_everywhere "with node4 as the leader"
+ctl --server "${http[4]}" status --check
+
+# ---- The library -------------------------------------------------------------------
+for i in 1 2 3 4; do kill_node $i; done
+for i in 5 6; do
+    place $i
+    move_to_ipv6 $i
+    mkfifo "$work/to$i"
+done
+exec 5<>"$work/to5" 6<>"$work/to6"
+for i in 5 6; do
+    "$programs/locks" "${directory[i]}" "${raft[i]}" "${raft[5]},${raft[6]}" \
+        <"$work/to$i" >>"${log[i]}" 2>&1 &
+done
+takes_a_lock() {
+    echo 'lock printer ann 6000' >&5
+    grep -q 'ann has printer' "${log[5]}"
+}
+wait_until 20 takes_a_lock || fail "two library servers do not commit a write"
+passed=$((passed + 1))
+
+finish

@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: MIT
+ *
+ * https_fixture.h - runs the HTTP server of http_fixture.h with HTTPS, and
+ * sends it requests. All functions fail the test on an error. */
+#ifndef TESTS_HTTPS_FIXTURE_H
+#define TESTS_HTTPS_FIXTURE_H
+
+#include "http/client/http_conn.h"
+#include "tests/t.h"
+#include "tests/unit/http/http_fixture.h"
+#include "tests/unit/https/pki.h"
+
+/* Ends the headers of a request that is the last one on its connection. */
+#define LAST_HEADERS " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"
+
+/* Starts a server with the certificate `name` of pki.h. The servers of a test
+ * are stopped when it ends, if it is an HTTPS_TEST. */
+struct http_fixture *https_start(const char *name,
+                                 struct http_settings settings);
+
+/* Stops a server before its test ends. */
+void https_stop(struct http_fixture *f);
+
+int https_tear_down(void **state);
+#define HTTPS_TEST(name) TEST_AROUND(name, NULL, https_tear_down)
+
+/* Returns the certificates of a client that trusts "ca", and presents the
+ * certificate `name`, or none if it is NULL. They are freed with the test. */
+struct https *https_client(const char *name);
+
+/* Returns "127.0.0.1:PORT" in a buffer that the fourth next call reuses. */
+char *https_address(uint16_t port);
+
+/* Connects to the port. `client` is NULL for plain HTTP. */
+struct http_conn https_connect(uint16_t port, struct https *client);
+
+void https_send(const struct http_conn *conn, const char *text);
+
+/* Returns all that the server sends until it closes, and closes the connection.
+ * The text is valid until the next call. */
+const char *https_read_all(struct http_conn *conn);
+
+/* Connects, sends the text, and returns the result of https_read_all(). */
+const char *https_exchange(uint16_t port, struct https *client,
+                           const char *text);
+
+/* Fails unless the text matches the shell pattern. */
+#define assert_like(text, pattern) \
+    https_assert_like(text, pattern, __FILE__, __LINE__)
+void https_assert_like(const char *text, const char *pattern, const char *file,
+                       int line);
+
+/* Returns the last warning of any server that https_start() started. */
+const char *https_last_warning(void);
+
+#endif

@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: MIT
+ *
+ * pki.h - certificates for tests, in a temporary directory that is removed when
+ * the program exits. Each NAME has the files NAME.pem and NAME.key. These exist
+ * from the start:
+ *
+ *   ca, other-ca   two unrelated authorities
+ *   server         for 127.0.0.1 and localhost, signed by ca
+ *   client         for another name, signed by ca
+ *   stranger       like server, but signed by other-ca
+ *
+ * All functions fail the test on an error. */
+#ifndef TESTS_HTTPS_PKI_H
+#define TESTS_HTTPS_PKI_H
+
+#include "http/https/certificates.h"
+
+struct pki_certificate {
+    const char *issuer; /* NULL for a self-signed certificate */
+    /* The subject alternative names, as in "DNS:a,IP:::1". An authority has
+     * NULL. */
+    const char *names;
+    const char *usage; /* the extended key usage; NULL allows any */
+    /* The period of validity, in seconds since 1970. 0 means an hour ago, and
+     * in a day. */
+    int64_t not_before_s, not_after_s;
+};
+
+/* Returns the path of a file such as "ca.pem". It stays valid. */
+char *pki_path(const char *file);
+
+/* Creates or replaces the two files of `name`. */
+void pki_issue(const char *name, const struct pki_certificate *certificate);
+
+/* Appends the file `from` to the file `to`. */
+void pki_append(const char *to, const char *from);
+
+/* Returns the files of `name`, with "ca" as the authority. If `name` is NULL,
+ * there is only the authority. */
+struct certificate_files pki_files(const char *name);
+
+/* Loads the files. Free the result with certificates_free(). */
+struct https *pki_load(struct certificate_files files);
+
+#endif

@@ -1,0 +1,298 @@
+/* SPDX-License-Identifier: MIT
+ *
+ * test_certificates.c - tests how certificates are loaded, reloaded and
+ * verified. Both ends of each handshake run on the test's thread. */
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "tests/t.h"
+#include "tests/unit/https/pki.h"
+
+#define YEAR_2001 1000000000 /* 2001-09-09 01:46:40 UTC */
+#define YEAR_2096 4000000000 /* 2096-10-02 07:06:40 UTC */
+
+static void assert_contains(const char *text, const char *part)
+{
+    if (strstr(text, part) == NULL) {
+        fail_msg("\"%s\" lacks \"%s\"", text, part);
+    }
+}
+
+static void issue_for_localhost(const char *name, int64_t not_before_s,
+                                int64_t not_after_s)
+{
+    pki_issue(name, &(struct pki_certificate){.issuer = "ca",
+                                              .names = "DNS:localhost",
+                                              .not_before_s = not_before_s,
+                                              .not_after_s = not_after_s});
+}
+
+/* ---- Loading ------------------------------------------------------------- */
+
+static void assert_refused(struct certificate_files files, const char *message)
+{
+    char error[CERTIFICATES_ERROR_BYTES];
+
+    assert_null(certificates_load(&files, error));
+    assert_contains(error, message);
+}
+
+TEST(an_unusable_file_is_named_with_the_cause)
+{
+    static const char *const rows[][4] = {
+        {"none.pem", "server.key", "ca.pem", "/none.pem: No such file"},
+        {"server.pem", "none.key", "ca.pem", "/none.key: No such file"},
+        {"server.pem", "server.key", "none.pem", "/none.pem: No such file"},
+        {"server.pem", "server.key", ".", "/.: Is a directory"},
+        {"server.key", "server.key", "ca.pem",
+         "/server.key: the file has no certificate"},
+        {"server.pem", "server.key", "ca.key",
+         "/ca.key: the file has no certificate"},
+        {"server.pem", "server.pem", "ca.pem",
+         "/server.pem: the file has no unencrypted private key"},
+        {"server.pem", "client.key", "ca.pem",
+         "/client.key: the key does not match the certificate in /"},
+        {"old.pem", "old.key", "ca.pem",
+         "/old.pem: the certificate expired on 2001-09-09 01:46:40 UTC"},
+        {"early.pem", "early.key", "ca.pem",
+         "/early.pem: the certificate is not valid before 2096-10-02"},
+        {"cut.pem", "cut.key", "ca.pem",
+         "/cut.pem: a certificate is damaged or cut off"}};
+
+    issue_for_localhost("old", 1, YEAR_2001);
+    issue_for_localhost("early", YEAR_2096, YEAR_2096 + 1);
+    issue_for_localhost("cut", 0, 0);
+    pki_append("cut.pem", "ca.pem");
+    assert_int_equal(truncate(pki_path("cut.pem"), 700), 0);
+    for (size_t i = 0; i < T_COUNT(rows); i++) {
+        assert_refused(
+            (struct certificate_files){.certificate = pki_path(rows[i][0]),
+                                       .key = pki_path(rows[i][1]),
+                                       .authority = pki_path(rows[i][2])},
+            rows[i][3]);
+    }
+}
+
+TEST(an_endless_file_is_refused)
+{
+    assert_refused((struct certificate_files){.authority = "/dev/zero"},
+                   "/dev/zero: File too large");
+}
+
+TEST(verifying_clients_needs_a_certificate_that_can_act_as_a_client)
+{
+    struct certificate_files files = pki_files("server-only");
+
+    pki_issue("server-only", &(struct pki_certificate){.issuer = "ca",
+                                                       .names = "DNS:localhost",
+                                                       .usage = "serverAuth"});
+    certificates_free(pki_load(files));
+    files.verifies_clients = true;
+    assert_refused(files, "/server-only.pem: the certificate's extended key "
+                          "usage lacks clientAuth");
+}
+
+/* ---- Handshakes ---------------------------------------------------------- */
+
+struct handshake {
+    bool succeeded, server_knows_client;
+    char client_error[STREAM_ERROR_BYTES], server_error[STREAM_ERROR_BYTES];
+};
+
+static struct handshake shake_hands(struct https *client_side, const char *host,
+                                    struct https *server_side)
+{
+    struct handshake result;
+    ptrdiff_t at_client = STREAM_WANTS_READ, at_server = STREAM_WANTS_READ;
+    int fds[2];
+
+    assert_int_equal(socketpair(AF_UNIX, SOCK_STREAM, 0, fds), 0);
+    assert_int_equal(fcntl(fds[0], F_SETFL, O_NONBLOCK), 0);
+    assert_int_equal(fcntl(fds[1], F_SETFL, O_NONBLOCK), 0);
+    struct stream client = {.fd = fds[0]}, server = {.fd = fds[1]};
+
+    assert_true(stream_start_tls(&client, client_side, host));
+    assert_true(stream_start_tls(&server, server_side, NULL));
+    for (int round = 0;
+         round < 10 && at_client != STREAM_FAILED && at_server != STREAM_FAILED;
+         round++) {
+        at_client = stream_handshake(&client);
+        at_server = stream_handshake(&server);
+    }
+    result.succeeded = at_client == 1 && at_server == 1;
+    result.server_knows_client = stream_has_peer_certificate(&server);
+    (void)snprintf(result.client_error, STREAM_ERROR_BYTES, "%s",
+                   stream_error(&client));
+    (void)snprintf(result.server_error, STREAM_ERROR_BYTES, "%s",
+                   stream_error(&server));
+    stream_close(&client);
+    stream_close(&server);
+    return result;
+}
+
+/* The same, with freshly loaded files. */
+static struct handshake connect_with(struct certificate_files client_files,
+                                     const char *host,
+                                     struct certificate_files server_files)
+{
+    struct https *client = pki_load(client_files);
+    struct https *server = pki_load(server_files);
+    const struct handshake result = shake_hands(client, host, server);
+
+    certificates_free(client);
+    certificates_free(server);
+    return result;
+}
+
+TEST(a_client_checks_the_servers_name_and_authority)
+{
+    static const char *const rows[][3] = {
+        /* The server's certificate, the host, and the client's error. */
+        {"server", "localhost", ""},
+        {"server", "127.0.0.1", ""},
+        {"six", "::1", ""},
+        {"six", "a.kv.example", ""},
+        {"six", "a.b.kv.example", "hostname mismatch"},
+        {"six", "::2", "IP address mismatch"},
+        {"server", "127.0.0.2", "IP address mismatch"},
+        {"server", "elsewhere", "hostname mismatch"},
+        {"six", "six", "hostname mismatch"}, /* only its common name */
+        {"stranger", "localhost", "unable to get local issuer"}};
+
+    pki_issue("six", &(struct pki_certificate){
+                         .issuer = "ca", .names = "IP:::1,DNS:*.kv.example"});
+    for (size_t i = 0; i < T_COUNT(rows); i++) {
+        const struct handshake result =
+            connect_with(pki_files(NULL), rows[i][1], pki_files(rows[i][0]));
+
+        assert_contains(result.client_error, rows[i][2]);
+        assert_int_equal(result.succeeded, rows[i][2][0] == '\0');
+    }
+}
+
+TEST(a_host_that_would_weaken_the_name_check_is_refused)
+{
+    struct https *https = pki_load(pki_files(NULL));
+    struct stream stream = {.fd = -1};
+
+    assert_false(stream_start_tls(&stream, https, ""));
+    assert_false(stream_start_tls(&stream, https, ".example"));
+    certificates_free(https);
+}
+
+TEST(a_server_sends_its_intermediate_certificates)
+{
+    struct certificate_files client = pki_files(NULL);
+
+    pki_issue("middle", &(struct pki_certificate){.issuer = "ca"});
+    pki_issue("leaf", &(struct pki_certificate){.issuer = "middle",
+                                                .names = "DNS:localhost"});
+    assert_false(
+        connect_with(client, "localhost", pki_files("leaf")).succeeded);
+    pki_append("leaf.pem", "middle.pem");
+    assert_true(connect_with(client, "localhost", pki_files("leaf")).succeeded);
+    client.authority = pki_path("middle.pem");
+    assert_true(connect_with(client, "localhost", pki_files("leaf")).succeeded);
+}
+
+TEST(a_server_knows_only_clients_that_its_authority_signed)
+{
+    struct certificate_files server = pki_files("server");
+    struct handshake result =
+        connect_with(pki_files("client"), "localhost", server);
+
+    assert_true(result.succeeded && !result.server_knows_client);
+    server.verifies_clients = true;
+    result = connect_with(pki_files("client"), "localhost", server);
+    assert_true(result.succeeded && result.server_knows_client);
+    result = connect_with(pki_files(NULL), "localhost", server);
+    assert_true(result.succeeded && !result.server_knows_client);
+    result = connect_with(pki_files("stranger"), "localhost", server);
+    assert_true(!result.succeeded && !result.server_knows_client);
+    assert_contains(result.server_error, "certificate rejected");
+}
+
+/* ---- Reloading ----------------------------------------------------------- */
+
+static char last_report[CERTIFICATES_ERROR_BYTES];
+static unsigned report_count;
+
+static void record_report(const char *error)
+{
+    (void)snprintf(last_report, sizeof(last_report), "%s",
+                   error != NULL ? error : "reloaded");
+    report_count++;
+}
+
+static struct https *load_with_reports(struct certificate_files files)
+{
+    files.report = record_report;
+    report_count = 0;
+    return pki_load(files);
+}
+
+TEST(a_changed_certificate_is_used_and_reported_once)
+{
+    issue_for_localhost("renewed", 0, YEAR_2096);
+    struct https *client = pki_load(pki_files(NULL));
+    struct https *server = load_with_reports(pki_files("renewed"));
+
+    t_u64_eq(server->expiry_s(server), YEAR_2096);
+    certificates_reload(server);
+    assert_int_equal(report_count, 0);
+    pki_issue("renewed",
+              &(struct pki_certificate){.issuer = "ca",
+                                        .names = "DNS:new",
+                                        .not_after_s = YEAR_2096 + 7});
+    certificates_reload(server);
+    certificates_reload(server);
+    assert_int_equal(report_count, 1);
+    assert_string_equal(last_report, "reloaded");
+    t_u64_eq(server->expiry_s(server), YEAR_2096 + 7);
+    assert_true(shake_hands(client, "new", server).succeeded);
+    certificates_free(client);
+    certificates_free(server);
+}
+
+TEST(a_failed_reload_keeps_the_previous_certificate)
+{
+    issue_for_localhost("kept", 0, YEAR_2096);
+    struct https *client = pki_load(pki_files(NULL));
+    struct https *server = load_with_reports(pki_files("kept"));
+
+    issue_for_localhost("kept", 1, YEAR_2001);
+    certificates_reload(server);
+    certificates_reload(server);
+    assert_int_equal(report_count, 1);
+    assert_contains(last_report, "/kept.pem: the certificate expired");
+    assert_int_equal(unlink(pki_path("kept.key")), 0);
+    certificates_reload(server);
+    assert_contains(last_report, "/kept.key: No such file");
+    t_u64_eq(server->expiry_s(server), YEAR_2096);
+    assert_true(shake_hands(client, "localhost", server).succeeded);
+    certificates_free(client);
+    certificates_free(server);
+}
+
+TEST(a_removed_authority_is_no_longer_trusted)
+{
+    struct certificate_files files = pki_files("server");
+    struct https *client = pki_load(pki_files("stranger"));
+
+    pki_append("both.pem", "ca.pem");
+    pki_append("both.pem", "other-ca.pem");
+    files.authority = pki_path("both.pem");
+    files.verifies_clients = true;
+    struct https *server = pki_load(files);
+
+    assert_true(shake_hands(client, "localhost", server).server_knows_client);
+    assert_int_equal(unlink(files.authority), 0);
+    pki_append("both.pem", "ca.pem");
+    certificates_reload(server);
+    assert_false(shake_hands(client, "localhost", server).succeeded);
+    certificates_free(client);
+    certificates_free(server);
+}

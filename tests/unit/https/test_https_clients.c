@@ -1,0 +1,180 @@
+/* SPDX-License-Identifier: MIT
+ *
+ * test_https_clients.c - tests that forwarding, redirects and raftctl keep the
+ * client's scheme, and check the other server's certificate. */
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "cmd/raftctl/ctl.h"
+#include "tests/unit/http/http_pair.h"
+#include "tests/unit/https/https_fixture.h"
+
+static const char put_a[] = "PUT /v1/kv/a HTTP/1.1\r\nHost: localhost\r\n"
+                            "Content-Length: 1\r\nConnection: close\r\n\r\n1";
+
+static const struct http_settings usual = {.listen = NULL};
+static const struct http_settings both = {.allows_plain_http = true};
+static const struct http_settings mutual = {.requires_client_certificate =
+                                                true};
+
+static struct http_fixture *start_follower(const struct http_fixture *leader,
+                                           struct http_settings settings)
+{
+    struct http_fixture *f = https_start("server", settings);
+
+    (void)http_pair_follow(f, https_address(leader->port));
+    return f;
+}
+
+/* ---- Followers ----------------------------------------------------------- */
+
+HTTPS_TEST(a_redirect_keeps_the_clients_scheme)
+{
+    static const char request[] = "DELETE /key/a" LAST_HEADERS;
+    struct http_fixture *f = https_start("server", both);
+
+    (void)http_pair_follow(f, "[::1]:8081");
+    assert_like(https_exchange(f->port, https_client(NULL), request),
+                "* 307 *Location: https://?::1]:8081/key/a\r\n*");
+    assert_like(https_exchange(f->port, NULL, request),
+                "* 307 *Location: http://?::1]:8081/key/a\r\n*");
+}
+
+HTTPS_TEST(a_forwarded_request_keeps_the_clients_scheme)
+{
+    struct http_fixture *f = start_follower(https_start("server", usual), both);
+
+    assert_like(https_exchange(f->port, https_client(NULL), put_a),
+                "HTTP/1.1 200 *true*");
+    assert_like(https_exchange(f->port, NULL, put_a),
+                "HTTP/1.1 400 *Raft-Error: https_required*");
+}
+
+HTTPS_TEST(a_follower_presents_its_own_certificate_to_the_leader)
+{
+    struct http_fixture *f =
+        start_follower(https_start("server", mutual), mutual);
+
+    assert_like(https_exchange(f->port, https_client("client"), put_a),
+                "HTTP/1.1 200 *true*");
+}
+
+HTTPS_TEST(nothing_is_forwarded_to_a_leader_with_the_wrong_certificate)
+{
+    static const char *const names[] = {"client", "stranger"};
+
+    for (size_t i = 0; i < T_COUNT(names); i++) {
+        struct http_fixture *leader = https_start(names[i], both);
+        struct http_fixture *f = start_follower(leader, usual);
+        const uint64_t hash = http_fixture_hash(leader);
+
+        f->http->leader_wait_ms = 0;
+        assert_like(https_exchange(f->port, https_client(NULL), put_a),
+                    "HTTP/1.1 500 *Raft-Outcome: not-executed*");
+        t_u64_eq(http_fixture_hash(leader), hash);
+    }
+}
+
+/* ---- raftctl ------------------------------------------------------------- */
+
+static char output[4096];
+
+/* Runs raftctl with the arguments, which end with NULL. Returns its exit
+ * status, and leaves all that it printed in `output`. */
+static int run_raftctl(char *const *arguments)
+{
+    char *argv[16] = {"raftctl"};
+    int argc = 1;
+    FILE *out =
+        fmemopen(memset(output, 0, sizeof(output)), sizeof(output), "w");
+
+    assert_non_null(out);
+    while (*arguments != NULL) {
+        argv[argc++] = *arguments++;
+    }
+    const int status = ctl_main(argc, argv, out, out);
+
+    assert_int_equal(fclose(out), 0);
+    return status;
+}
+
+#define RAFTCTL(...) run_raftctl((char *[]){__VA_ARGS__, NULL})
+#define TRUSTING(ca) "--ca-file", pki_path(ca), "--server"
+
+static int forget_consuls_variables(void **state)
+{
+    (void)state;
+    return unsetenv("CONSUL_HTTP_SSL") || unsetenv("CONSUL_CACERT") ||
+           unsetenv("CONSUL_CLIENT_CERT") || unsetenv("CONSUL_CLIENT_KEY");
+}
+
+#define RAFTCTL_TEST(name) \
+    TEST_AROUND(name, forget_consuls_variables, https_tear_down)
+
+RAFTCTL_TEST(raftctl_says_why_https_failed)
+{
+    char *server = https_address(https_start("server", mutual)->port);
+
+    assert_int_equal(RAFTCTL(TRUSTING("ca.pem"), server, "--cert-file",
+                             pki_path("client.pem"), "--key-file",
+                             pki_path("client.key"), "member"),
+                     CTL_OK);
+    assert_int_equal(RAFTCTL(TRUSTING("ca.pem"), server, "member"),
+                     CTL_REJECTED);
+    assert_like(output, "*client certificate is required*");
+    assert_int_equal(RAFTCTL(TRUSTING("other-ca.pem"), server, "member"),
+                     CTL_NO_LEADER);
+    assert_like(output, "*HTTPS failed with 127.0.0.1:*certificate rejected*");
+    assert_int_equal(RAFTCTL(TRUSTING("none.pem"), server, "member"),
+                     CTL_FAILED);
+    assert_like(output, "*/none.pem: No such file*");
+    assert_int_equal(RAFTCTL("--server", server, "member"), CTL_REJECTED);
+    assert_like(output, "*serves only HTTPS*");
+    assert_int_equal(RAFTCTL("--server", "http://a:1,https://b:1", "member"),
+                     CTL_USAGE);
+}
+
+RAFTCTL_TEST(consul_http_ssl_applies_only_where_plain_http_is_rejected)
+{
+    struct http_fixture *plain = http_fixture_start(&usual);
+    char *secure = https_address(https_start("server", mutual)->port);
+
+    assert_int_equal(setenv("CONSUL_HTTP_SSL", "true", 1), 0);
+    assert_int_equal(setenv("CONSUL_CACERT", pki_path("none.pem"), 1), 0);
+    assert_int_equal(RAFTCTL("--server", https_address(plain->port), "member"),
+                     CTL_OK);
+    http_fixture_stop(plain);
+    assert_int_equal(setenv("CONSUL_CACERT", pki_path("ca.pem"), 1), 0);
+    assert_int_equal(setenv("CONSUL_CLIENT_CERT", pki_path("client.pem"), 1),
+                     0);
+    assert_int_equal(setenv("CONSUL_CLIENT_KEY", pki_path("client.key"), 1), 0);
+    assert_int_equal(RAFTCTL("--server", secure, "member"), CTL_OK);
+}
+
+RAFTCTL_TEST(raftctl_never_falls_back_from_https_to_plain_http)
+{
+    struct http_fixture *plain = http_fixture_start(&usual);
+    char url[64];
+
+    (void)snprintf(url, sizeof(url), "https://%s/", https_address(plain->port));
+    assert_int_equal(RAFTCTL("--server", url, "member"), CTL_NO_LEADER);
+    assert_like(output, "*the other end does not speak TLS*");
+    http_fixture_stop(plain);
+}
+
+TEST(an_https_address_has_port_443_by_default)
+{
+    static const char *const rows[][2] = {
+        {" HTTPS://kv.example/ ", "kv.example:443"},
+        {"https://[::1]", "[::1]:443"},
+        {"https://[::1]:8081/", "[::1]:8081"},
+        {"http://kv.example", "kv.example"}};
+
+    for (size_t i = 0; i < T_COUNT(rows); i++) {
+        char address[CTL_ADDRESS_BYTES];
+
+        (void)snprintf(address, sizeof(address), "%s", rows[i][0]);
+        ctl_trim_address(address, sizeof(address));
+        assert_string_equal(address, rows[i][1]);
+    }
+}

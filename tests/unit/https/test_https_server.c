@@ -1,0 +1,267 @@
+/* SPDX-License-Identifier: MIT
+ *
+ * test_https_server.c - tests whom a server with HTTPS lets in, and how its
+ * relay treats slow clients. These tests are in C because they need TLS, and
+ * control over each connection. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "http/https/relay.h"
+#include "tests/unit/https/https_fixture.h"
+
+#define HEADERS " HTTP/1.1\r\nHost: localhost\r\n\r\n"
+#define PUT_A(target)                                                     \
+    "PUT " target " HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1\r\n" \
+    "Connection: close\r\n\r\n1"
+
+static const struct http_settings usual = {.listen = NULL};
+static const struct http_settings mutual = {.requires_client_certificate =
+                                                true};
+
+static size_t count_of(const char *text, const char *part)
+{
+    size_t count = 0;
+
+    while ((text = strstr(text, part)) != NULL) {
+        text++;
+        count++;
+    }
+    return count;
+}
+
+/* ---- Who gets in --------------------------------------------------------- */
+
+HTTPS_TEST(plain_http_is_rejected_unless_it_is_allowed)
+{
+    struct http_fixture *strict = https_start("server", usual);
+    struct http_fixture *both = https_start(
+        "server", (struct http_settings){.allows_plain_http = true});
+    const uint64_t hash = http_fixture_hash(strict);
+
+    assert_like(https_exchange(strict->port, NULL, PUT_A("/v1/kv/a")),
+                "HTTP/1.1 400 *Raft-Error: https_required*");
+    t_u64_eq(http_fixture_hash(strict), hash);
+    assert_like(https_exchange(both->port, NULL, PUT_A("/v1/kv/a")),
+                "HTTP/1.1 200 *true*");
+    assert_like(
+        https_exchange(both->port, https_client(NULL), PUT_A("/v1/kv/a")),
+        "HTTP/1.1 200 *true*");
+}
+
+HTTPS_TEST(without_a_client_certificate_only_health_checks_are_served)
+{
+    static const char *const rejected[] = {PUT_A("/v1/kv/a"),
+                                           PUT_A("https://localhost/v1/kv/a"),
+                                           PUT_A("https://[::1]:1/v1/kv/a"),
+                                           "GET /metrics" HEADERS,
+                                           "GET /livez/../cluster" HEADERS,
+                                           "GET /cluster?/livez" HEADERS,
+                                           "NOT HTTP\r\n\r\n",
+                                           "\x01\r\n\r\n"};
+    struct http_fixture *f = https_start("server", mutual);
+    struct https *anonymous = https_client(NULL);
+    const uint64_t hash = http_fixture_hash(f);
+
+    for (size_t i = 0; i < T_COUNT(rejected); i++) {
+        const char *response = https_exchange(f->port, anonymous, rejected[i]);
+
+        assert_like(response,
+                    "HTTP/1.1 403 *Raft-Error: certificate_required*");
+        assert_null(strstr(response, "Raft-Term"));
+    }
+    const char *response = https_exchange(
+        f->port, anonymous, "GET /livez" HEADERS PUT_A("/v1/kv/a"));
+
+    assert_like(response, "HTTP/1.1 200 *Connection: close\r\n*\r\nok\n");
+    assert_null(strstr(response, "Raft-Term"));
+    t_u64_eq(http_fixture_hash(f), hash);
+    assert_like(
+        https_exchange(f->port, https_client("client"), PUT_A("/v1/kv/a")),
+        "HTTP/1.1 200 *Raft-Term*true*");
+}
+
+HTTPS_TEST(an_untrusted_client_certificate_fails_the_handshake)
+{
+    struct http_fixture *f = https_start("server", mutual);
+
+    assert_string_equal(https_exchange(f->port, https_client("stranger"),
+                                       "GET /livez" LAST_HEADERS),
+                        "");
+    /* Once another client has been served, the relay has logged the first. */
+    (void)https_exchange(f->port, https_client(NULL), "GET /livez" HEADERS);
+    assert_like(https_last_warning(),
+                "a TLS handshake failed with 127.0.0.1: certificate rejected*");
+}
+
+/* Returns a greeting for a certified client, followed by `request`. */
+static const char *after_greeting(const struct greeting_secret *secret,
+                                  const char *request)
+{
+    static const struct greeting certified = {CLIENT_CERTIFIED, "2001:db8::7"};
+    static char text[GREETING_BYTES + 256];
+    const size_t length = greeting_format(&certified, secret, text);
+
+    (void)snprintf(text + length, sizeof(text) - length, "%s", request);
+    return text;
+}
+
+HTTPS_TEST(the_private_port_serves_nothing_without_the_secret)
+{
+    struct http_fixture *f = https_start("server", usual);
+    const uint16_t port = f->http->library_port;
+    const uint64_t hash = http_fixture_hash(f);
+    struct greeting_secret wrong = *relay_secret(f->http->relay);
+
+    wrong.text[GREETING_SECRET_LENGTH - 1] = 'x';
+    const char *const requests[] = {"GET /livez" HEADERS PUT_A("/v1/kv/a"),
+                                    PUT_A("/v1/kv/a"),
+                                    PUT_A("http://localhost:1/v1/kv/a"),
+                                    "NOT HTTP\r\n\r\n",
+                                    "\x01\r\n\r\n",
+                                    after_greeting(&wrong, PUT_A("/v1/kv/a"))};
+
+    /* No worker may remember an earlier client's greeting. */
+    for (size_t i = 0; i < f->http->settings.worker_count; i++) {
+        (void)https_exchange(f->port, https_client(NULL),
+                             "GET /livez" LAST_HEADERS);
+    }
+    for (size_t i = 0; i < T_COUNT(requests); i++) {
+        const char *response = https_exchange(port, NULL, requests[i]);
+
+        assert_like(response, "HTTP/1.1 403 *Raft-Error: private_port*");
+        assert_int_equal(count_of(response, "HTTP/1.1"), 1);
+        assert_null(strstr(response, "Raft-Term"));
+    }
+    t_u64_eq(http_fixture_hash(f), hash);
+}
+
+HTTPS_TEST(a_second_greeting_is_an_ordinary_request)
+{
+    struct http_fixture *f = https_start("server", mutual);
+
+    assert_like(https_exchange(f->port, https_client(NULL),
+                               after_greeting(relay_secret(f->http->relay),
+                                              PUT_A("/v1/kv/a"))),
+                "HTTP/1.1 403 *Raft-Error: certificate_required*");
+}
+
+HTTPS_TEST(a_rejected_token_is_logged_with_the_clients_own_address)
+{
+    static const struct acl_entry acl = {.role = HTTP_ROLE_ADMIN,
+                                         .token = "0123456789abcdef"};
+    struct http_fixture *f = https_start(
+        "server", (struct http_settings){.acl = &acl, .acl_count = 1});
+
+    assert_like(https_exchange(f->http->library_port, NULL,
+                               after_greeting(relay_secret(f->http->relay),
+                                              "GET /cluster" LAST_HEADERS)),
+                "HTTP/1.1 401 *");
+    assert_like(https_last_warning(), "* valid token from 2001:db8::7");
+}
+
+/* ---- Requests ------------------------------------------------------------ */
+
+HTTPS_TEST(a_request_with_an_absolute_url_is_served_once)
+{
+    static const char *const rows[][2] = {
+        {PUT_A("https://localhost:8443/v1/kv/a"), "* 200 *\r\n\r\ntrue*"},
+        {"GET HTTPS://localhost/v1/kv/a?raw" HEADERS,
+         "* 200 *Connection: close*\r\n\r\n1"},
+        {"GET http://[::1]:8081/v1/kv/a?raw" HEADERS, "* 200 *\r\n\r\n1"},
+        {"GET https://evil.example/v1/kv/a" HEADERS, "* 403 *Host is not*"},
+        {"GET https://[::1]:1/\xc3\xb6" HEADERS, "* 400 *"},
+        {"GET https://localhost/livez HTTP/3.0\r\n\r\n", "* 505 *"}};
+    struct http_fixture *f = https_start("server", usual);
+    struct https *client = https_client(NULL);
+
+    for (size_t i = 0; i < T_COUNT(rows); i++) {
+        const char *response = https_exchange(f->port, client, rows[i][0]);
+
+        assert_like(response, rows[i][1]);
+        assert_int_equal(count_of(response, "HTTP/1.1 "), 1);
+    }
+}
+
+HTTPS_TEST(pipelined_requests_are_all_answered)
+{
+    struct http_conn conn =
+        https_connect(https_start("server", usual)->port, https_client(NULL));
+
+    /* Each is a TLS record of its own, and the relay reads many at once. */
+    for (int i = 0; i < 199; i++) {
+        https_send(&conn, "GET /livez" HEADERS);
+    }
+    https_send(&conn, "GET /livez" LAST_HEADERS);
+    assert_int_equal(count_of(https_read_all(&conn), "HTTP/1.1 200"), 200);
+}
+
+HTTPS_TEST(a_large_value_passes_both_ways_and_survives_a_half_close)
+{
+    static char value[1000000 + 1];
+    struct http_conn conn =
+        https_connect(https_start("server", usual)->port, https_client(NULL));
+
+    for (size_t i = 0; i < sizeof(value) - 1; i++) {
+        value[i] = (char)('a' + i % 23);
+    }
+    https_send(&conn, "PUT /v1/kv/a HTTP/1.1\r\nHost: localhost\r\n"
+                      "Content-Length: 1000000\r\n\r\n");
+    https_send(&conn, value);
+    https_send(&conn, "GET /v1/kv/a?raw" HEADERS);
+    assert_int_equal(shutdown(conn.stream.fd, SHUT_WR), 0);
+    assert_int_equal(strcmp(strrchr(https_read_all(&conn), '\n') + 1, value),
+                     0);
+}
+
+HTTPS_TEST(the_certificates_expiry_is_a_metric)
+{
+    pki_issue("dated", &(struct pki_certificate){.issuer = "ca",
+                                                 .names = "IP:127.0.0.1",
+                                                 .not_after_s = 4000000000});
+    assert_like(https_exchange(https_start("dated", usual)->port,
+                               https_client(NULL), "GET /metrics" LAST_HEADERS),
+                "*\nhttp_certificate_expiry_timestamp_seconds 4000000000\n*");
+}
+
+/* ---- Slow clients -------------------------------------------------------- */
+
+HTTPS_TEST(a_client_that_never_finishes_its_first_request_is_dropped)
+{
+    static const char *const beginnings[] = {"", "\x16\x03\x01", "GET /li"};
+    struct http_fixture *f = https_start(
+        "server", (struct http_settings){.request_timeout_ms = 50,
+                                         .allows_plain_http = true});
+    struct http_conn conns[T_COUNT(beginnings)];
+
+    for (size_t i = 0; i < T_COUNT(conns); i++) {
+        conns[i] = https_connect(f->port, NULL);
+        (void)http_conn_send(&conns[i], beginnings[i], strlen(beginnings[i]));
+    }
+    for (size_t i = 0; i < T_COUNT(conns); i++) {
+        assert_null(strstr(https_read_all(&conns[i]), " 200 "));
+    }
+}
+
+HTTPS_TEST(silent_clients_take_no_worker_and_make_room_when_the_relay_is_full)
+{
+    struct http_fixture *f = https_start("server", usual);
+    struct http_conn busy = https_connect(f->port, https_client(NULL));
+    int silent[80]; /* the relay has room for 72 */
+    char byte;
+
+    https_send(&busy, "GET /livez" HEADERS);
+    assert_int_equal(http_conn_read(&busy, &byte, 1), 1);
+    for (size_t i = 0; i < T_COUNT(silent); i++) {
+        silent[i] = http_client_connect(f->port);
+    }
+    assert_like(
+        https_exchange(f->port, https_client(NULL), "GET /livez" LAST_HEADERS),
+        "HTTP/1.1 200 *");
+    http_fixture_await_idle(f, 1);
+    https_send(&busy, "GET /livez" LAST_HEADERS);
+    assert_like(https_read_all(&busy), "*ok\nHTTP/1.1 200 *");
+    for (size_t i = 0; i < T_COUNT(silent); i++) {
+        assert_int_equal(close(silent[i]), 0);
+    }
+}
