@@ -186,7 +186,8 @@ enum raft_error raft_on_append_entries(struct raft *r,
                                        struct raft_effects *out)
 {
     const struct raft_append_entries *ae = &m->append_entries;
-    const raft_index last_new = ae->prev_log_index + ae->entry_count;
+    const raft_index last_new =
+        rule_limit(out, AE_5, ae->prev_log_index + ae->entry_count);
 
     if (rule_if(out, AE_1, m->term < r->current_term)) {
         refuse(r, m, out);

@@ -11,7 +11,8 @@
 #include "raft/raft.h"
 
 /* start_node.c, as if somebody had built it with this setting. */
-static const struct raft_options options_given = {.without = {CM_1 + 1, true}};
+static const struct raft_options options_given = {
+    .without = {.rule = CM_1 + 1, .holds = true}};
 #define raft_options_default options_given
 #include "net/replica/start_node.c" /* NOLINT(bugprone-suspicious-include) */
 
