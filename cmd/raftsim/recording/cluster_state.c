@@ -197,6 +197,66 @@ struct server_state cluster_state_capture_server(
     return to;
 }
 
+/* ---- State machines ------------------------------------------------------ */
+
+static void print_short_text(FILE *out, const uint8_t *bytes, size_t byte_count)
+{
+    for (size_t i = 0; i < byte_count && i < CLUSTER_STATE_MAX_TEXT_BYTES;
+         i++) {
+        const bool is_plain =
+            bytes[i] >= ' ' && bytes[i] <= '~' && bytes[i] != '\\';
+
+        fprintf(out, is_plain ? "%c" : "\\x%02x", bytes[i]);
+    }
+    if (byte_count > CLUSTER_STATE_MAX_TEXT_BYTES) {
+        fputs("...", out);
+    }
+}
+
+struct data_capture {
+    struct arena *arena;
+    struct cluster_state_data *to;
+};
+
+static bool capture_pair(void *context, const uint8_t *key, size_t key_bytes,
+                         const struct kv_value *value)
+{
+    const struct data_capture *capture = context;
+    struct cluster_state_data *to = capture->to;
+
+    if (to->pair_count == CLUSTER_STATE_MAX_PAIRS) {
+        to->has_more = true;
+        return false;
+    }
+    FILE *out = arena_text_open(capture->arena);
+
+    print_short_text(out, key, key_bytes);
+    fputc('=', out);
+    print_short_text(out, value->bytes, value->byte_count);
+    to->pairs[to->pair_count++] = arena_text_close(capture->arena, out);
+    return true;
+}
+
+static struct cluster_state_data *capture_data(struct recording *recording,
+                                               const struct cluster *cluster)
+{
+    const struct kv_range all_keys = {.key = (const uint8_t *)"",
+                                      .is_prefix = true};
+    const size_t count = cluster->settings.server_count;
+    struct cluster_state_data *data =
+        arena_calloc(&recording->arena, count, sizeof(*data));
+
+    for (size_t i = 0; i < count; i++) {
+        struct data_capture capture = {&recording->arena, &data[i]};
+
+        if (cluster->servers[i].node != NULL) {
+            (void)kv_read(cluster->servers[i].kv, &all_keys, capture_pair,
+                          &capture);
+        }
+    }
+    return data;
+}
+
 /* ---- The network --------------------------------------------------------- */
 
 static bool is_held(const struct cluster_state *now,
@@ -290,6 +350,7 @@ struct cluster_state cluster_state_capture(struct recording *recording,
             recording, recording->last[i], recording->last[i] != NULL,
             &cluster->servers[i], started);
     }
+    cluster_state.data = capture_data(recording, cluster);
     capture_links(recording, &cluster_state, cluster);
     return cluster_state;
 }

@@ -34,6 +34,17 @@ struct cluster_state_link {
     bool cut;
 };
 
+enum { CLUSTER_STATE_MAX_PAIRS = 3, CLUSTER_STATE_MAX_TEXT_BYTES = 24 };
+
+/* The beginning of a server's key-value store, for display. */
+struct cluster_state_data {
+    /* The first pairs in key order, such as "x=1". A long key or value is cut
+     * short. Bytes outside printable ASCII are written as \xNN. */
+    const char *pairs[CLUSTER_STATE_MAX_PAIRS];
+    size_t pair_count;
+    bool has_more; /* true if the store has further keys */
+};
+
 struct cluster_state {
     size_t event_count; /* the number of scenario events played so far */
     uint64_t time;      /* simulated time, in ticks */
@@ -43,6 +54,8 @@ struct cluster_state {
     size_t client;
     size_t server_count;
     struct server_state *servers;
+    /* Each server's state machine. It is empty while the server is down. */
+    struct cluster_state_data *data;
     size_t message_count;
     /* The messages in flight. NULL until cluster_state_find_messages() is
      * called. */

@@ -26,6 +26,24 @@ static void put_servers(FILE *out, const struct cluster_state *now,
     fputc(']', out);
 }
 
+/* Prints each server's key-value data, as in [["x=1","y=2"],[]]. A last item
+ * "..." stands for further keys. */
+static void put_data(FILE *out, const struct cluster_state *now)
+{
+    fputs(",\"data\":[", out);
+    for (size_t i = 0; i < now->server_count; i++) {
+        const struct cluster_state_data *data = &now->data[i];
+
+        fprintf(out, "%s[", json_separator(i));
+        for (size_t k = 0; k < data->pair_count; k++) {
+            fputs(json_separator(k), out);
+            escape_json(out, data->pairs[k]);
+        }
+        fputs(data->has_more ? ",\"...\"]" : "]", out);
+    }
+    fputc(']', out);
+}
+
 /* ---- The network --------------------------------------------------------- */
 
 static void put_network(FILE *out, const struct cluster_state *now)
@@ -342,6 +360,7 @@ static void print(FILE *out, struct timeline *timeline, size_t max_entries)
     }
     put_rules(out, &timeline->event_summary);
     put_servers(out, &timeline->now, max_entries);
+    put_data(out, &timeline->now);
     put_network(out, &timeline->now);
     put_client(out, timeline);
     fputs("}\n", out);

@@ -66,6 +66,40 @@ static const cJSON *rule_at(const cJSON *web_view, const char *place)
     return NULL;
 }
 
+static void assert_data(const char *scenario, const char *expected)
+{
+    struct web_view shown = view_of(scenario);
+    cJSON *web_view = view_at(&shown, SIZE_MAX);
+    char *data = cJSON_PrintUnformatted(json_require_field(web_view, "data"));
+
+    assert_string_equal(data, expected);
+    cJSON_free(data);
+    cJSON_Delete(web_view);
+    web_view_close(&shown);
+}
+
+TEST(a_view_has_the_data_that_each_running_server_has_applied)
+{
+    assert_data("servers 3\nelect S1\nput S1 y=1 x=2 y=3\nrun 6\ncrash S3\n"
+                "put S1 z=4\nrun\n",
+                "[[\"x=2\",\"y=3\",\"z=4\"],[\"x=2\",\"y=3\"],[]]");
+}
+
+TEST(the_data_omits_a_retried_write_of_a_session)
+{
+    assert_data("servers 1\nelect S1\nput S1 7:begin\nput S1 7:1 x=1\n"
+                "put S1 x=2\nput S1 7:1 x=1\nrun\n",
+                "[[\"x=2\"]]");
+}
+
+TEST(the_data_is_cut_after_three_keys_and_24_bytes)
+{
+    assert_data("servers 1\nelect S1\n"
+                "put S1 a=1234567890123456789012345 b=\xc3\xa9 c=3 d=4\nrun\n",
+                "[[\"a=123456789012345678901234...\",\"b=\\\\xc3\\\\xa9\","
+                "\"c=3\",\"...\"]]");
+}
+
 TEST(a_view_has_the_logs_the_messages_and_the_guard_that_declined)
 {
     struct scenario_error error;
