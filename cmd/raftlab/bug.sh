@@ -159,6 +159,7 @@ check() { # mutant
         tests/scenarios/*.raft; do
         case $story in
         */without-*) continue ;; # these disable a rule, which a fix need not support
+        */intro-*) continue ;;   # these are slides, not tests
         esac
         run "$bug/build/raftsim" --check "$story" || still_breaks \
             "$(grep -o "$story:.*" "$said" || echo "$story: raftsim crashes or hangs")" \

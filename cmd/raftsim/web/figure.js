@@ -5,6 +5,9 @@
 // "Fig2:AE.3" names step 3 of AppendEntries in Figure 2.
 const rules = new Map();
 
+// Returns the name by which the page shows a rule, such as "AE_3" for "Fig2:AE.3".
+const tagOf = (place) => place.replace(/.*:/, '').replace('.', '_').toUpperCase();
+
 const countLines = (text) => text.split('\n').length - 1;
 
 // Splits the text of a C file into its functions. The first line of `file` is the
@@ -26,7 +29,7 @@ function functionsOf(file) {
 // rule or property: "Fig2:AE.3" means Figure 2, AppendEntries, step 3.
 function sitesOf(place, functions) {
   const isProperty = place.startsWith('Fig3');
-  const tag = isProperty ? place : place.replace(/.*:/, '').replace('.', '_').toUpperCase();
+  const tag = isProperty ? place : tagOf(place);
   // Build a pattern that finds the relevant lines of C code. A rule is marked by a call such as
   // `rule(out, AE_3)`. A safety property is marked by its name, such as "Fig3:LM", in code or in a
   // comment.
@@ -58,7 +61,7 @@ function readRule(word, says, functions) {
   // In rules.txt, a rule's name may end in "-", as in "Fig2:RV.2-". The demonstration is then an
   // event in which the rule was tested but did not fire, such as a refused vote.
   const place = name.replace('-', ''), sites = sitesOf(place, functions);
-  const [, text] = says.get(place), tag = place.replace(/.*:/, '').replace('.', '_').toUpperCase();
+  const [, text] = says.get(place), tag = tagOf(place);
   const rule = {place, tag, story, nth, isTaken: place === name, says: text, sites, lab: labOf(sites),
     canGo: hasLesson(tag)};
   rules.set(place, rule);
@@ -96,15 +99,16 @@ function drawRule(rule) {
   const places = rule.sites.slice(0, 1).map(({path, line}) =>
     element('button', {class: 'link', 'data-rule': rule.place, click: () => showRule(rule)},
       `${path.replace(/.*\//, '')}:${line}`));
-  return element('p', {}, element('b', {}, rule.place.replace(/.*:/, '')), ` ${rule.says} `,
+  return element('p', {}, element('b', {}, rule.tag), ` ${rule.says} `,
     element('small', {}, ...places, ...scenarioButton(rule, '▶ scenario'),
-      ...(rule.canGo ? [lessonButton(rule.tag, 'take it away')] : []), rule.lab ? `lab ${rule.lab}` : ''));
+      ...(rule.canGo ? [lessonButton(rule.tag, 'take it away')] : []),
+      ...(hasLesson(`${rule.tag}_min`) ? [lessonButton(`${rule.tag}_min`, 'take its min() away')] : []), rule.lab ? `lab ${rule.lab}` : ''));
 }
 
 // Opens a dialog with the functions that implement the rule, highlighting the relevant statement.
 function showRule(rule) {
   byId('rule').replaceChildren(
-    element('h2', {}, rule.place), element('p', {}, rule.says),
+    element('h2', {}, rule.tag), element('p', {}, rule.says),
     element('p', {class: 'toolbar'}, ...scenarioButton(rule, `▶ ${titleOf(rule.story)}`),
       ...(rule.lab ? [element('span', {}, 'Implement it yourself: ', element('code', {}, `make lab N=${rule.lab}`))] : []),
       element('button', {autofocus: '', click: () => byId('rule').close()}, 'Close')),

@@ -20,7 +20,7 @@ const goals = [
       else seen.leader = leaders()[0]?.id || seen.leader;
       return seen.crashed && leaders().some(({id}) => id !== seen.crashed);
     }],
-  ['Commit a write', 'Press “Client writes”. The leader sends the new entry to its followers. Once three of the five servers have stored the entry, it is committed. In the table of logs, a thick line then appears after the entry.',
+  ['Commit a write', 'Press “Client writes”. The leader sends the new entry to its followers. Once three of the five servers have stored the entry, it is committed. Its box then turns solid.',
     'Three of the five servers have stored the new entry. They will not vote for a candidate that lacks it. That leaves such a candidate at most two votes, and it needs three. Every future leader will therefore have the entry.',
     () => leaders().some(({log, committed}) => log.slice(0, committed).some(([, mark]) => mark === ' '))],
   ['Split the vote', 'Click any crashed server to restart it, then press “Split the vote”. The leader crashes, and the two servers drawn next to it become candidates at the same time.',
@@ -53,7 +53,7 @@ function lookAtGoals() {
   byId('guide').hidden = isPrepared;
   byId('home').hidden = isOwn();
   redraw('goals', [...reached], () => drawGoals(goals, ([name]) => reached.has(name),
-    (goal) => (goal === goals[5] ? [element('button', {class: 'link', click: chooseRule}, 'Take a rule away')] : [])));
+    (goal) => (goal === goals[5] ? [element('button', {class: 'link', click: chooseRule}, 'Choose a lesson')] : [])));
 }
 
 // Draws the tutorial's list of goals. The user sees instructions for the next goal, and an

@@ -51,12 +51,12 @@ const actions = {
   p: [() => `Client writes ${nextValue()}`, () => `put S${(leaderHere() || view.servers[0]).id} ${nextValue()}`],
   h: [() => (splitLine() === 'heal' ? 'Heal the network' : 'Split the network'), splitLine],
   v: [() => 'Split the vote', splitVote],
-  g: [() => 'Drop messages', () => 'drop *>*'],
 };
 // The buttons for delivering messages and advancing time manually. They are needed when
 // a scenario does not deliver messages automatically.
 const byHand = {
   d: [() => 'Deliver all', () => 'run'],
+  g: [() => 'Drop all', () => 'drop *>*'],
   k: [() => 'Advance 1 tick', () => 'tick'],
   l: [() => 'Advance 10 ticks', () => 'run 10'],
 };

@@ -1,7 +1,7 @@
 // logs.js - draws the servers' logs as in Figure 6, with a row per server and a column per index.
-// The number of columns is fixed, so that the page does not shift as the logs grow.
 
-const COLUMNS = 10;
+// The table has FEW_COLUMNS until a log outgrows them. From then on, it shows the last COLUMNS indexes.
+const FEW_COLUMNS = 7, COLUMNS = 10;
 // The headings and tooltips of the columns to the right of the log.
 const EXTRA_COLUMNS = {
   vote: 'votedFor: the candidate that this server voted for in its current term',
@@ -28,21 +28,24 @@ function entryTooltip(server, index, [term, mark], contents) {
 
 const entryOf = (server, index) => server.log[index - (server.first || 1)];
 
-// Draws the table cell for a log entry: its term, with its contents below.
+// Draws the table cell for a log entry: its contents, with its term below. A committed entry is solid.
 function drawEntry(server, index) {
   const entry = entryOf(server, index);
   if (!entry) return element('td', {class: 'none'});
   const [term, mark, command] = entry;
   const config = mark === 'c' && describeConfigEntry(server, index);
-  const label = {n: 'no-op', s: 'snap'}[mark] || readable(command);
+  const label = {n: 'no-op', s: 'snapshot'}[mark] || readable(command);
   const lines = config ? [withSubscript(config.name), [config.members]] : [[label]];
   const states = ['durable', 'committed', 'applied'].filter((state) => index <= server[state]);
+  const title = entryTooltip(server, index, entry, config ? config.description : label);
   if (server.lost?.includes(index)) states.push('lost');
-  return element('td', {
-    class: `entry ${termClass(term)} ${states.join(' ')}${index === server.committed ? ' edge' : ''}${config ? ' config' : ''}`,
-    title: entryTooltip(server, index, entry, config ? config.description : label),
-  }, element('b', {}, mark === 's' ? '…' : term), ...lines.map((line) => element('small', {}, ...line)));
+  return element('td', {class: `entry ${termClass(term)} ${states.join(' ')}${config ? ' config' : label.length > 4 ? ' long' : ''}`, title, 'aria-label': title},
+    ...lines.map((line) => element('small', {}, ...line)), ...(mark === 's' ? [] : [element('b', {}, term)]));
 }
+
+// Draws the table cell for a simulated server's state machine.
+const drawData = ({data, isHarmed}) => element('td', {class: 'data'},
+  element('div', {class: isHarmed ? 'harmed' : '', title: data.map(readable).join(' ')}, ...data.flatMap((pair) => [element('span', {}, readable(pair)), ' '])));
 
 // Returns the CSS class that sets the width of the log table's column for `index`. A configuration
 // entry needs room for a list of servers, and a joint configuration (C_old,new) for two lists.
@@ -53,18 +56,19 @@ function columnClass(servers, index) {
 }
 
 // Draws each server's log and vote, and the matchIndex and nextIndex that the newest leader has for
-// it.
+// it. A simulated server also has its state machine.
 function drawLogs(servers) {
-  const last = Math.max(COLUMNS, ...servers.map(lastOf));
-  const indexes = Array.from({length: COLUMNS}, (_, i) => last - COLUMNS + 1 + i);
+  const last = Math.max(FEW_COLUMNS, ...servers.map(lastOf)), count = last > FEW_COLUMNS ? COLUMNS : FEW_COLUMNS;
+  const indexes = Array.from({length: count}, (_, i) => Math.max(last, count) - count + 1 + i);
   const leader = servers.filter((server) => server.peers).sort((a, b) => b.term - a.term)[0];
   const known = (server) => (server !== leader && leader?.peers[server.id - 1]) || ['', ''];
   const more = (text) => element('td', {class: 'more'}, text);
   const nameOf = (id) => servers[id - 1]?.name || `S${id}`;
   return [element('tr', {}, element('th', {class: 'index'}, 'index'), ...indexes.map((index) => element('th', {class: columnClass(servers, index)}, index)),
+    ...(servers[0]?.data ? [element('th', {class: 'data'}, 'state machine')] : []),
     ...Object.entries(EXTRA_COLUMNS).map(([name, title]) => element('th', {class: 'more', title}, name))),
   ...servers.map((server) => element('tr', {class: server.role}, element('th', {scope: 'row'}, nameOf(server.id), ...(server.note ? [element('small', {}, server.note)] : [])),
-    ...indexes.map((index) => drawEntry(server, index)),
+    ...indexes.map((index) => drawEntry(server, index)), ...(server.data ? [drawData(server)] : []),
     more(server.vote ? nameOf(server.vote) : ''), ...known(server).map(more)))];
 }
 

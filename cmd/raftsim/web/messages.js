@@ -27,6 +27,17 @@ function messageOf(key, text) {
   return {key: `m${key}`, words, from: Number(from), to: Number(to), look, label, text, description};
 }
 
+// Labels an AppendEntries request with the writes that it carries, if there are only one or two and
+// the sender still has them.
+function withWrites(message, servers) {
+  const [, previous, terms] = /prev=(\d+):\d+ entries=\[(\d+(?:,\d+)?)\]/.exec(message.text) || [];
+  const writes = terms?.split(',').map((term, i) => {
+    const [own, , write] = servers[message.from - 1].log[Number(previous) + i] || [];
+    return own === Number(term) && write && abbreviate(readable(write));
+  });
+  return writes?.every(Boolean) ? {...message, label: writes.join(' ')} : message;
+}
+
 // Returns the messages in flight, ready for drawing.
 //
 // `delay` is the number of ticks that a message takes between neighbouring servers. Omit it if the
@@ -35,7 +46,7 @@ function messagesOf(messages, delay) {
   const count = view.servers.length;
   const kinds = {}, links = {};
   return messages.map(([number, age, text]) => {
-    const message = messageOf(number, text), {words, from, to} = message;
+    const message = withWrites(messageOf(number, text), view.servers), {words, from, to} = message;
     const nth = kinds[words] = (kinds[words] || 0) + 1, place = links[[from, to]] = (links[[from, to]] || 0) + 1;
     // Servers are drawn in a circle, and a message to a more distant server takes longer. This
     // formula must match player_network.c.
@@ -116,7 +127,7 @@ function play(ring, ways, done) {
     if (time >= length) return film.end();
     ring.draw({...before, servers: serversAt(before.servers, turns, time), messages: waves
       .filter(({begins, ends}) => begins <= time && time < ends)
-      .map((wave) => ({...wave, at: time - wave.begins, perTick: 1}))}, WAVE_MS);
+      .map((wave) => ({...withWrites(wave, view.servers), at: time - wave.begins, perTick: 1}))}, WAVE_MS);
     timer = setTimeout(show, WAVE_MS / 2, time + 0.5);
   };
   return show(0);

@@ -48,7 +48,7 @@ function drawQuestion({asked, known, what, asks, tells, answers, right, id, give
 // past a question, offers a link back to it.
 function drawQuestions([questions, position, end]) {
   const score = questions.filter(({given, right}) => given === right).length;
-  const missed = questions.findLast(({asked, known, given}) => !given && known <= position && asked < position);
+  const missed = !isSpoiled && questions.findLast(({asked, known, given}) => !given && known <= position && asked < position);
   return [
     ...questions.filter(({asked, known, given}) => position === asked || (given && asked < position && position <= known)).map(drawQuestion),
     ...(missed ? [element('p', {class: 'missed'}, `You skipped an earlier question: “${missed.asks}” `,

@@ -22,7 +22,8 @@ OLDER = """['Module', 'Instance'].forEach((name) => {
 });"""
 ELEMENT = 'element-6066-11e4-a52e-4f735466cecf'  # the protocol's name for one
 KEYS = {'Enter': '\ue007', 'Shift': '\ue008', 'Left': '\ue012',
-        'Right': '\ue014', 'Tab': '\ue004', 'Delete': '\ue017'}
+        'Right': '\ue014', 'Tab': '\ue004', 'Delete': '\ue017',
+        'Escape': '\ue00c', 'End': '\ue010', 'Home': '\ue011'}
 WORK = os.environ['WORK']  # a directory for this test; browser.sh removes it
 
 

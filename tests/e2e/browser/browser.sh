@@ -13,5 +13,5 @@
 start_cluster 3 ${LAB:+--lab --heartbeat 200 --election-timeout 600}
 export WORK=$work HTTP="${http[*]}" PIDS="${pid[*]}"
 export PYTHONPATH=${BASH_SOURCE%/*} PYTHONDONTWRITEBYTECODE=1
-(($#)) || set -- playground display without goals core live
+(($#)) || set -- playground display slides without goals core live
 { python3 -m unittest "$@" 2>&3; } 3>&2 2>/dev/null # it tells who was killed

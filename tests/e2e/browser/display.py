@@ -56,7 +56,8 @@ class Display(Student):
         self.assertEqual(self.texts('#majorities *, .badge'), [])
 
     def test_two_leaders_with_different_configurations(self):
-        self.browser.run("openStory('without-mb6'); jump(LAST)")
+        self.play('servers 5\noptions paper members=3 without=MB_6\nelect S1\nput S1 x=0\nrun 6\n'
+                  'cut S2,S3\nchange S1 S1,S4,S5\nrun 6\nelect S2 term=2\n')
         self.assertEqual(self.texts('#majorities h3'), ['Leader S2 uses Cold:', 'Leader S1 uses Cnew (entry 3):'])
         self.assertEqual(self.labels()[3], 'S4, follower, term 1, uses C_new')
 

@@ -23,7 +23,7 @@ PREFERENCES = {
     'network.proxy.type': 1, 'network.proxy.no_proxies_on': '127.0.0.1',
     'network.proxy.http': '127.0.0.1', 'network.proxy.ssl': '127.0.0.1'}
 COMMANDS = {'/url': 'Navigate', '/element': 'FindElement', '/actions': 'PerformActions',
-            '/refresh': 'Refresh'}
+            '/refresh': 'Refresh', '/frame': 'SwitchToFrame'}
 
 # A script of the driver does not see what the page's script has declared, and the page's
 # policy allows no eval: but a debugger may.
@@ -92,6 +92,8 @@ class Firefox(Browser):
             errors = self.command('WebDriver:ExecuteScript', script=ERRORS)
             self.command('Marionette:SetContext', value='content')
             return errors
+        if path == '/frame' and values['id']:
+            values = {'element': values['id'][ELEMENT]}
         return self.command('WebDriver:' + COMMANDS[path], **values)
 
     def run(self, script, *values):

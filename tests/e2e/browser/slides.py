@@ -1,0 +1,249 @@
+# SPDX-License-Identifier: MIT
+"""slides.py - tests the introduction and the lessons. The checks apply to every scenario
+tests/scenarios/without-*.raft, so a new lesson needs no change here."""
+import os
+from pathlib import Path
+
+from browser import WORK, Student
+from playground import PAGE
+
+MAX_WORDS = 40
+LESSONS = sorted(path.stem for path in Path('tests/scenarios').glob('without-*.raft'))
+DESKTOP, PHONE, EMBEDDED = (1366, 768), (390, 844), (600, 620)
+
+# Returns what each slide of a presentation shows. `outside` lists the parts that leave the window,
+# or the room that they have been given.
+READ_SLIDES = """
+    const all = (selector) => [...document.querySelectorAll(selector)].filter((part) => part.getClientRects().length > 0);
+    const texts = (selector) => all(selector).map((part) => part.textContent.trim());
+    const leaves = (part, room) => {
+        const inner = part.getBoundingClientRect(), outer = room.getBoundingClientRect();
+        return Math.max(outer.left - inner.left, inner.right - outer.right, outer.top - inner.top, inner.bottom - outer.bottom) > 2;
+    };
+    const slides = byId('slides');
+    return openSlides(arguments[0]).then(async () => {
+        const seen = [];
+        for (let i = 0; i < deck.slides.length; i++) {
+            await showSlide(i);
+            seen.push({chapter: deck.slides[i].chapter, headline: texts('#slide-words h2')[0], says: texts('.scene-says'), ending: texts('#slide-end > p'),
+                buttons: texts('#slide-buttons button'), told: texts('.without li.harmed'), groups: texts('.groups text'),
+                data: texts('.scene:last-child .data'), messages: texts('.scene:last-child .message text'),
+                damage: [':is(.only, .with)', '.without'].map((side) => all(`${side} :is(.harmed, .lost, .chosen)`).length),
+                scrolls: [slides, document.documentElement].some((part) => part.scrollHeight > part.clientHeight || part.scrollWidth > part.clientWidth),
+                outside: [...all('#slides :is(h2, button)').filter((part) => leaves(part, slides)),
+                    ...all('.scene :is(table, li, .body)').filter((part) => leaves(part, part.closest('.scene-room'))),
+                    ...all('.scene-says span').filter((part) => leaves(part, part.parentNode))].map((part) => part.outerHTML)});
+        }
+        return seen;
+    })"""
+
+
+class Slides(Student):
+    seen = {}  # the slides of each presentation, which several tests examine
+
+    def read(self, name):
+        if not Slides.seen:
+            self.browser.open(PAGE + '#')
+            Slides.seen = {deck: self.browser.run(READ_SLIDES, deck) for deck in ['intro', *LESSONS]}
+        return Slides.seen[name]
+
+    def text(self, id):
+        return self.browser.run('return byId(arguments[0]).textContent', id)
+
+    def link(self):
+        return self.browser.run('return slideLink()')
+
+    def shown(self):
+        """Returns the id of the part of the page that is on display."""
+        return self.browser.run("return document.querySelector('main:not([hidden])').id")
+
+    def open_frame(self, link, size):
+        """Opens the page in a frame of exactly this size, which every browser can do."""
+        course = Path(WORK, 'frame.html')
+        course.write_text(f'<!doctype html><iframe src="{PAGE}{link}" width={size[0]} height={size[1]}></iframe>')
+        self.browser.open('file://' + os.path.abspath(course))
+        self.browser.ask('POST', '/frame', id=self.browser.element('iframe'))
+        self.browser.until("document.getElementById('needs')?.hidden")
+
+    def test_every_slide_fits_on_a_desktop_a_phone_and_in_an_embedded_frame(self):
+        self.addCleanup(self.browser.ask, 'POST', '/frame', id=None)
+        for size, link in (DESKTOP, '#intro'), (PHONE, '#intro'), (EMBEDDED, '#intro&embed'):
+            self.open_frame(link, size)
+            self.assertEqual(self.browser.run('return [innerWidth, innerHeight]'), list(size))
+            for name in ['intro', *LESSONS]:
+                with self.subTest(name, size=size):
+                    self.assertEqual([(number, slide['outside']) for number, slide in enumerate(self.browser.run(READ_SLIDES, name), 1)
+                                      if slide['scrolls'] or slide['outside']], [])
+
+    def test_no_slide_has_more_than_40_words(self):
+        for name in ['intro', *LESSONS]:
+            for number, slide in enumerate(self.read(name), 1):
+                with self.subTest(name, slide=number):
+                    prose = ' '.join([slide['headline'], *slide['says'], *slide['ending']])
+                    self.assertLessEqual(len(prose.split()), MAX_WORDS, prose)
+
+    def test_a_lesson_has_a_question_a_prediction_two_runs_and_an_answer(self):
+        for name in LESSONS:
+            with self.subTest(name):
+                slides = self.read(name)
+                self.assertRegex(slides[0]['headline'], r'^[A-Z].*\?$')
+                [asks] = [i for i, slide in enumerate(slides) if slide['buttons'] == ['Yes', 'No']]
+                self.assertEqual([len(slide['says']) for slide in slides],
+                                 [0] * (asks + 1) + [2] * (len(slides) - asks - 2) + [0])
+                self.assertRegex(slides[asks + 1]['headline'], '^The rule: ')
+                self.assertRegex(slides[asks + 1]['says'][0], r'^(Yes|No)\. ')
+                self.assertRegex(slides[-1]['ending'][0], '^Without .*, (Raft loses|nothing breaks)')
+                self.assertEqual(slides[-1]['chapter'], 'The answer')
+
+    def test_both_runs_look_the_same_while_a_lesson_shows_only_one(self):
+        self.browser.open(PAGE + '#')
+        for name in LESSONS:
+            with self.subTest(name):
+                for with_rule, without in self.browser.run("""return readDeck(arguments[0]).slides.filter(({isSplit}) => !isSplit)
+                        .map(({sides}) => sides.map(({frames}) => frames.at(-1)).map(({servers, requests}) =>
+                            [servers.map(({role, term, log, committed, data}) => [role, term, log, committed, data]), requests]))""", name):
+                    self.assertEqual(with_rule, without)
+
+    def test_damage_is_marked_only_without_a_rule_for_safety(self):
+        self.assertEqual({tuple(slide['damage']) for slide in self.read('intro')}, {(0, 0)})
+        for name in LESSONS:
+            with self.subTest(name):
+                slides = self.read(name)
+                self.assertEqual({slide['damage'][0] for slide in slides}, {0})
+                self.assertEqual(slides[-2]['damage'][1] > 0, 'Safety:' in Path(f'tests/scenarios/{name}.raft').read_text())
+
+    def test_the_client_is_shown_a_lost_write_or_a_stale_read(self):
+        for name, damage in (('ldr4', 'x=1 saved, but lost'), ('ae1', 'x=2 saved, but lost'), ('cm1', 'x=1 saved, but lost'),
+                             ('is6', 'y=2 saved, but lost'), ('up1', 'x=1 saved, but lost'),
+                             ('cl4', 'read x x=1, but stale'), ('cl5', 'read x x=none, but stale')):
+            with self.subTest(name):
+                self.assertEqual(self.read(f'without-{name}')[-2]['told'], [damage])
+
+    def test_without_the_min_of_ae_5_a_follower_applies_a_leftover_entry(self):
+        slides = self.read('without-ae5min')
+        self.assertEqual(slides[3]['messages'], ['♥', 'checks up to 1', 'commit index 2'])
+        self.assertEqual(slides[-2]['data'], ['x=2', 'x=2', 'x=1 y=9'])
+
+    def test_every_lesson_is_offered_in_the_dialog_and_in_figure_2(self):
+        self.browser.open(PAGE + '#')
+        self.browser.click('#without')
+        for place in 'rule', 'figure':
+            self.assertCountEqual(self.browser.run("""return [...byId(arguments[0]).querySelectorAll('[data-without]')]
+                .map((button) => lessonName(button.dataset.without))""", place), LESSONS)
+
+    def test_the_page_starts_with_the_introduction_and_leads_to_the_playground(self):
+        self.browser.open(PAGE)
+        self.assertIn('one server', self.text('slide-words'))
+        self.browser.press('End')
+        self.browser.click('#slide-buttons .primary')
+        self.browser.until("!byId('play').hidden && view.servers.length === 5")
+
+    def test_the_introduction_draws_the_two_majorities_that_overlap(self):
+        self.assertIn(['stored y=2', 'voted'], [slide['groups'] for slide in self.read('intro')])
+
+    def test_a_part_of_the_picture_appears_with_its_word(self):
+        self.browser.open(PAGE + '#intro')
+        for word, selector in (('client', '.user'), ('follower', '.leader .role, .follower .role'), ('timer', '.timer'),
+                               ('term', '.term'), ('vote', '.votes'), ('log', 'th.log'), ('index', '.indexes')):
+            with self.subTest(word):
+                first_seen, introduced = self.browser.run("""return [deck.slides.findIndex((_, i) => {
+                    showSlide(i);
+                    return [...byId('scenes').querySelectorAll(arguments[1])].some((part) =>
+                        part.getClientRects().length > 0 && getComputedStyle(part).visibility === 'visible');
+                }), deck.slides.findIndex(({headline}) => headline.includes(`*${arguments[0]}*`))]""", word, selector)
+                self.assertEqual(first_seen, introduced)
+
+    def test_the_keyboard_steps_predicts_and_leaves(self):
+        browser = self.browser
+        browser.open(PAGE + '#without-cm1/4')
+        for key, slide in ('y', 4), ('Right', 5), ('n', 6):
+            browser.press(key)
+            self.assertEqual(self.link(), f'#without-cm1/{slide}')
+        self.assertIn('As you predicted', self.text('slide-words'))
+        for key, slide in ('Left', 5), ('y', 6):
+            browser.press(key)
+            self.assertEqual(self.link(), f'#without-cm1/{slide}')
+        self.assertIn('You said yes, but the answer is no', self.text('slide-words'))
+        for key, slide in (' ', 7), ('End', 10), ('Right', 10), ('Home', 1), ('Left', 1), ('Tab', 1), ('Enter', 2), ('Enter', 3):
+            browser.press(key)
+            self.assertEqual(self.link(), f'#without-cm1/{slide}', key)
+        browser.press('Escape')
+        browser.until("!byId('play').hidden")
+
+    def test_a_screen_reader_gets_the_captions_and_the_state(self):
+        self.browser.open(PAGE + '#without-ldr4/4')
+        live, labels = self.browser.run("""return [[...document.querySelectorAll('#slides [aria-live]')].map((part) => part.textContent).join(' '),
+            [...document.querySelectorAll('#slide-dots, .without [aria-label]')].map((part) => part.getAttribute('aria-label'))]""")
+        for caption in 'The rule: a leader commits', 'No. The client has to wait.', 'Yes. The client hears':
+            self.assertIn(caption, live)
+        for label in ('Slide 4 of 7', 'S1, leader, term 1', 'The link from S1 to S2 is cut',
+                      'Entry 1 from term 1: x=1 (on disk, committed, applied)'):
+            self.assertIn(label, labels)
+
+    # Clicks "Next", and returns the first server's data and the number of animations at that instant.
+    CLICK_NEXT = """document.querySelector('[data-slide=Next]').click();
+        return [document.querySelector('.scene .data').textContent.trim(), document.getAnimations().length]"""
+
+    def test_with_reduced_motion_a_slide_appears_at_once(self):
+        self.browser.open(PAGE + '#intro/1')
+        self.assertEqual(self.browser.run(self.CLICK_NEXT), ['x=1', 0])
+
+    def test_with_motion_the_events_play_and_end_in_the_same_picture(self):
+        self.browser.open(PAGE + '#intro/2')
+        still = self.text('scenes')
+        self.browser.run('window.matchMedia = () => ({matches: false}); showSlide(0)')
+        self.assertEqual(self.browser.run(self.CLICK_NEXT)[0], '')
+        self.browser.until("byId('scenes').textContent === arguments[0]", still)
+
+    def test_dark_mode_has_light_text_on_a_dark_page(self):
+        self.browser.ask('POST', '/goog/cdp/execute', cmd='Emulation.setEmulatedMedia',
+                         params={'features': [{'name': 'prefers-color-scheme', 'value': 'dark'}]})
+        self.addCleanup(self.browser.ask, 'POST', '/goog/cdp/execute', cmd='Emulation.setEmulatedMedia', params={'features': []})
+        self.browser.open(PAGE + '#intro')
+        self.assertEqual(self.browser.run("const {color, backgroundColor} = getComputedStyle(byId('slides')); return [color, backgroundColor]"),
+                         ['rgb(236, 235, 230)', 'rgb(22, 24, 26)'])
+
+    def test_a_slide_continues_in_the_playground_with_the_same_state(self):
+        self.browser.open(PAGE + '#')
+        for name in 'intro', 'without-up1', 'without-ae5min':
+            with self.subTest(name):
+                self.assertEqual(self.browser.run("""
+                    const state = ({position, servers}) => JSON.stringify([position, servers.map(({term, log}) => [term, log])]);
+                    deck = readDeck(arguments[0]);
+                    return deck.slides.flatMap(({sides}, at) => {
+                        deck.at = at;
+                        continueSlide();
+                        return state(view) === state(sides.at(-1).frames.at(-1)) && !byId('said').textContent.includes('*') ? [] : [at + 1];
+                    })""", name), [])
+
+    def test_the_user_can_act_after_a_slide_and_return_to_it(self):
+        browser = self.browser
+        browser.open(PAGE + '#without-ldr4/2')
+        browser.click('#slide-continue')
+        browser.press('p')
+        self.assertRegex(browser.run('return story'), r'\ncut +S1\n(say .*\n)+\n*put S1 x=\d+\n$')
+        browser.click('#resume')
+        browser.until("!byId('slides').hidden")
+        self.assertEqual(self.link(), '#without-ldr4/2')
+
+    def test_older_links_to_a_lesson_still_open_it(self):
+        for link in '#without-cm1', '#with-cm1', '#without-cm1&embed':
+            self.browser.open(PAGE + link)
+            self.assertEqual((self.shown(), self.text('slide-chapter')), ('slides', 'Why CM_1?'))
+        for link, has_rule in ('#with-ae3@3', 'true'), ('#without-ae3@3', 'false'), ('#without-ae3@3&embed', 'false'):
+            self.browser.open(PAGE + link)
+            self.assertEqual(self.shown(), 'play')
+            self.assertEqual(self.browser.run("return [view.position, document.querySelector('#switch [role]').getAttribute('aria-checked')]"),
+                             [3, has_rule])
+
+    def test_a_link_to_an_unknown_lesson_says_so(self):
+        self.browser.open(PAGE + '#without-nothing')
+        self.assertIn('its scenario is missing', self.text('problem'))
+
+    def test_a_reload_keeps_the_slide(self):
+        self.browser.open(PAGE + '#intro/7')
+        self.browser.press('Right')
+        self.browser.until("location.hash === '#intro/8'")
+        self.browser.ask('POST', '/refresh')
+        self.browser.until("document.getElementById('needs').hidden")
+        self.assertEqual((self.shown(), self.link()), ('slides', '#intro/8'))
