@@ -49,6 +49,10 @@ void http_set_acl(struct http *http, const struct acl_entry *acl, size_t count);
 
 /* ---- Access checks, which run on the request's worker thread ------------- */
 
+/* Records the current policy in a new request. The client is anonymous, or an
+ * admin if authentication is disabled. */
+void acl_begin_request(struct http_request *request);
+
 /* Looks up the token that the request presents, and copies its ACL entry to
  * request->acl_entry. Without a valid token, the client stays anonymous. */
 void acl_authenticate(struct http_request *request);
@@ -71,5 +75,13 @@ int acl_reject_key(struct http_request *request);
  * status sent. Clients of the Consul API always get 403 "Permission denied". */
 int acl_reject(struct http_request *request, enum http_error error,
                const char *detail);
+
+/* Returns true if, since the request was authorized, its token has been removed
+ * or has lost the required role or part of its key prefix. Call this after any
+ * wait. It costs almost nothing unless the tokens have changed. */
+bool acl_is_revoked(struct http_request *request);
+
+/* Sends a 401 or 403 for a revoked token, and returns the status. */
+int acl_reject_revoked(struct http_request *request);
 
 #endif

@@ -291,13 +291,15 @@ int blocking_query_wait(struct http_request *request,
     await_change(http, &query);
     request_extend_deadline(request, 1);
     (void)pthread_cond_destroy(&query.woken);
-    if (query.reason != CUT_OFF && !must_fail(http, level)) {
+    if (query.reason != CUT_OFF && !must_fail(http, level) &&
+        !acl_is_revoked(request)) {
         return share_read_barrier(request, &query);
     }
     (void)pthread_mutex_lock(&query.all->lock);
     end_turn(&query);
     (void)pthread_mutex_unlock(&query.all->lock);
-    return respond_cut_off(request);
+    return acl_is_revoked(request) ? acl_reject_revoked(request)
+                                   : respond_cut_off(request);
 }
 
 /* ---- Freeing workers ----------------------------------------------------- */

@@ -156,7 +156,8 @@ static int read_bytes(struct http_request *request)
     request->body_read = true;
     body->bytes[body->byte_count] = 0;
     watchdog_set_read_deadline(slot_of(request), 0);
-    return 0;
+    /* The body may have taken seconds to arrive. */
+    return acl_is_revoked(request) ? acl_reject_revoked(request) : 0;
 }
 
 /* Sends the error response for a body that is not valid JSON. Routes with the

@@ -9,6 +9,7 @@
 
 #include "http/blocking_query.h"
 #include "http/drain.h"
+#include "http/response_memory.h"
 #include "http/sockets.h"
 #include "net/socket.h"
 
@@ -104,6 +105,7 @@ void drain_connections(struct http *http)
 {
     atomic_store(&http->serving, false);
     (void)blocking_query_wake_oldest(http, SIZE_MAX);
+    response_memory_wake_all(http);
     (void)shutdown_sockets(http, is_listener, SHUT_RD);
     if (wait_for_end(http, http->drain_ms)) {
         return;

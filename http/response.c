@@ -3,8 +3,8 @@
  * response.c - formats and sends HTTP responses.
  *
  * This code runs for every request, so for speed it builds the headers without
- * printf(). Headers and body share one buffer, because writing them separately
- * would cost an extra packet.
+ * printf(). The headers and a small body share one buffer, because writing them
+ * separately would cost an extra packet.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -12,6 +12,7 @@
 #include "http/body.h"
 #include "http/forward.h"
 #include "http/response.h"
+#include "http/response_memory.h"
 
 enum {
     /* An upper bound on the size of a response's headers, not counting the
@@ -256,8 +257,9 @@ uint64_t response_count(int status)
 static int respond_out_of_memory(struct http_request *request,
                                  const struct http_response *response)
 {
-    const bool has_executed =
-        response->status < 300 && !request_is_read(request);
+    const bool has_executed = response->status < 300 &&
+                              !request_is_read(request) &&
+                              !request->is_read_only;
     enum http_error error =
         has_executed ? ERR_RESPONSE_LOST : ERR_OUT_OF_MEMORY;
     char text[256];
@@ -276,20 +278,23 @@ static int respond_out_of_memory(struct http_request *request,
     return response_send(request, &brief);
 }
 
-static void write_all(struct http_request *request, const char *bytes,
+static bool write_all(struct http_request *request, const char *bytes,
                       size_t byte_count)
 {
-    const bool is_whole =
-        mg_write(request->connection, bytes, byte_count) == (int)byte_count;
+    /* Write in pieces, to tell a slow client from one that has stalled. */
+    enum { PIECE_BYTES = 256 << 10 };
 
-    if (!is_whole) {
-        /* Only part of the response was sent, so close the connection.
-         * Otherwise the client would mistake the next response for the rest of
-         * this one. */
-        mg_disable_connection_keep_alive(request->connection);
-    } else if (!request->keep_alive) {
-        body_discard(request);
+    while (byte_count > 0) {
+        const size_t count =
+            byte_count < PIECE_BYTES ? byte_count : PIECE_BYTES;
+
+        if (response_memory_write(request, bytes, count) != (int)count) {
+            return false;
+        }
+        bytes += count;
+        byte_count -= count;
     }
+    return true;
 }
 
 int response_send(struct http_request *request,
@@ -299,11 +304,18 @@ int response_send(struct http_request *request,
     char *bytes = small;
     const size_t body_bytes =
         request->is_head || response->body == NULL ? 0 : response->body_bytes;
+    const bool is_large = body_bytes > HTTP_SMALL_RESPONSE_BYTES;
+    const size_t copied_bytes = is_large ? 0 : body_bytes;
     const size_t max =
-        FIXED_HEADER_BYTES + body_bytes +
+        FIXED_HEADER_BYTES + copied_bytes +
         (response->location == NULL ? 0 : strlen(response->location)) +
         (response->extra_headers == NULL ? 0 : strlen(response->extra_headers));
 
+    /* The token is checked after the data has been read. Anything written after
+     * a revocation therefore cannot be in a response that passes. */
+    if (request->is_read_only && acl_is_revoked(request)) {
+        return acl_reject_revoked(request);
+    }
     if (max > sizeof(small)) {
         bytes = malloc(max);
     }
@@ -314,11 +326,24 @@ int response_send(struct http_request *request,
                               memory_order_relaxed);
     char *end = put_headers(bytes, request, response);
 
-    if (body_bytes > 0) {
-        memcpy(end, response->body, body_bytes);
-        end += body_bytes;
+    if (copied_bytes > 0) {
+        memcpy(end, response->body, copied_bytes);
+        end += copied_bytes;
     }
-    write_all(request, bytes, (size_t)(end - bytes));
+    /* By now the handler holds at most the body, and the value that it was made
+     * from. */
+    if (is_large) {
+        response_memory_shrink(request, 2 * body_bytes);
+    }
+    if (!write_all(request, bytes, (size_t)(end - bytes)) ||
+        (is_large && !write_all(request, response->body, body_bytes))) {
+        /* Only part of the response was sent, so close the connection.
+         * Otherwise the client would mistake the next response for the rest of
+         * this one. */
+        mg_disable_connection_keep_alive(request->connection);
+    } else if (!request->keep_alive) {
+        body_discard(request);
+    }
     if (bytes != small) {
         free(bytes);
     }
@@ -353,9 +378,10 @@ int response_send_json(struct http_request *request,
     full.content_type = content_type;
     full.body = text;
     full.body_bytes = strlen(text);
-    response_send(request, &full);
+    const int status = response_send(request, &full);
+
     cJSON_free(text);
-    return full.status;
+    return status;
 }
 
 int respond_json(struct http_request *request, int status,
@@ -365,27 +391,10 @@ int respond_json(struct http_request *request, int status,
         request, &(struct http_response){.status = status}, content_type, json);
 }
 
-int respond_with_writer(struct http_request *request,
-                        response_body_writer *writer, void *context)
+int respond_without_memory(struct http_request *request)
 {
-    struct http_response response = {.status = 200,
-                                     .content_type = CONTENT_TYPE_JSON};
-    char *text = NULL;
-    FILE *out = open_memstream(&text, &response.body_bytes);
-    int status = 0;
-
-    if (out != NULL) {
-        writer(request, out, &response, context);
-        status = ferror(out);
-    }
-    if (out == NULL || fclose(out) != 0 || status != 0) {
-        status = respond_out_of_memory(request, &response);
-    } else if (response.body_bytes > HTTP_MAX_RESPONSE_BYTES) {
-        status = respond_error(request, ERR_RESPONSE_TOO_LONG);
-    } else {
-        response.body = text;
-        status = response_send(request, &response);
-    }
-    free(text);
-    return status;
+    return request->is_read_only && !atomic_load(&request->http->serving)
+               ? respond_error(request, ERR_STOPPING)
+               : respond_out_of_memory(request,
+                                       &(struct http_response){.status = 200});
 }

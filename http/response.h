@@ -2,9 +2,8 @@
  *
  * response.h - sends HTTP responses.
  *
- * Headers and body go out in a single write. Each response has the headers
- * Raft-Index, Raft-Term and Raft-Leader, unless the client failed to
- * authenticate.
+ * Each response has the headers Raft-Index, Raft-Term and Raft-Leader, unless
+ * the client failed to authenticate.
  *
  * The sending functions run on the request's worker thread, and return the HTTP
  * status. They do not keep their arguments. */
@@ -33,6 +32,8 @@ struct http_response {
      * must then send the `body_bytes` bytes of the body itself. */
     const void *body;
     size_t body_bytes;
+    /* For a response_body_writer: the room that it has for the body. */
+    size_t max_body_bytes;
     /* True if the caller will stream a body of unknown length. No
      * Content-Length is sent, and closing the connection ends the body. */
     bool until_close;
@@ -63,19 +64,39 @@ struct http_response {
  * 404. */
 const char *http_reason_phrase(int status);
 
-/* Sends a response. The other sending functions are built on this one. */
+/* Sends a response. The other sending functions are built on this one. If a
+ * read-only request's token has been revoked, sends a rejection instead, so a
+ * caller that streams the body must check the returned status. */
 int response_send(struct http_request *request,
                   const struct http_response *response);
 
 /* A callback that prints a response body to `out`, for respond_with_writer() to
  * send. The response is a 200 with JSON content, unless the callback changes
  * *response. If the body exceeds HTTP_MAX_RESPONSE_BYTES, a 413 is sent
- * instead. */
+ * instead.
+ *
+ * The callback first gets a small buffer. If that overflows, the request waits
+ * for memory (response_memory.h), and the callback runs again from the start.
+ */
 typedef void response_body_writer(struct http_request *request, FILE *out,
                                   struct http_response *response,
                                   void *context);
 int respond_with_writer(struct http_request *request,
                         response_body_writer *writer, void *context);
+
+/* Like respond_with_writer(), but sends `fallback` instead of an error if the
+ * body is too large or there is no memory for it. */
+int respond_with_writer_or(struct http_request *request,
+                           response_body_writer *writer, void *context,
+                           const struct http_response *fallback);
+
+/* Returns false once a response_body_writer has overflowed its buffer, so that
+ * it can stop early. */
+bool response_has_room(const struct http_response *response, FILE *out);
+
+/* Sends the error for a response that got no memory, because there is none or
+ * because the server is stopping. */
+int respond_without_memory(struct http_request *request);
 
 /* All HTTP status codes are below this number. */
 enum { HTTP_STATUS_COUNT = 600 };

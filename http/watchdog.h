@@ -71,4 +71,8 @@ void watchdog_set_read_deadline(struct watchdog_slot *slot,
 void watchdog_set_write_deadline(struct watchdog_slot *slot,
                                  uint64_t write_until_ns);
 
+/* From `stalls_at_ns` on, the watchdog disconnects the client if a response is
+ * waiting for memory (response_memory.h). A value of 0 cancels that. */
+void watchdog_set_stall_time(struct watchdog_slot *slot, uint64_t stalls_at_ns);
+
 #endif

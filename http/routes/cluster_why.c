@@ -179,6 +179,7 @@ static void write_why(struct http_request *request, FILE *out,
     (void)request;
     (void)response;
     report->out = out;
+    report->any = false;
     (void)fprintf(out,
                   "{\"index\":\"%" PRIu64 "\",\"committed\":%s,\"reasons\":[",
                   report->index, committed ? "true" : "false");

@@ -10,6 +10,7 @@
 
 #include "http/json/json.h"
 #include "http/response.h"
+#include "http/response_memory.h"
 #include "http/routes/key_params.h"
 #include "http/routes/read_barrier.h"
 #include "http/routes/routes.h"
@@ -150,7 +151,8 @@ int raft_example_store_get(struct http_request *request)
     if (status != 0) {
         return status;
     }
-    switch (kv_get(request->http->kv, key.bytes, key.byte_count, &found)) {
+    switch (
+        response_memory_get_value(request, key.bytes, key.byte_count, &found)) {
     case KV_NO_MEMORY:
         return respond_error(request, ERR_OUT_OF_MEMORY);
     case KV_MISSING:

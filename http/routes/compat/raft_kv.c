@@ -11,6 +11,7 @@
 
 #include "http/json/json.h"
 #include "http/response.h"
+#include "http/response_memory.h"
 #include "http/routes/key_params.h"
 #include "http/routes/member_ops.h"
 #include "http/routes/read_barrier.h"
@@ -58,7 +59,7 @@ int raft_kv_keys_get(struct http_request *request)
     if (status != 0) {
         return status;
     }
-    if (kv_get(request->http->kv, key.bytes, key.byte_count, &value) ==
+    if (response_memory_get_value(request, key.bytes, key.byte_count, &value) ==
         KV_NO_MEMORY) {
         return respond_error(request, ERR_OUT_OF_MEMORY);
     }

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "http/json/json.h"
+#include "http/response_memory.h"
 #include "http/routes/consul/consul.h"
 #include "http/routes/read_barrier.h"
 #include "http/routes/routes.h"
@@ -69,7 +70,7 @@ static int try_once(struct http_request *request, struct kv_operation op,
         return status;
     }
     const enum kv_found found =
-        kv_get(request->http->kv, op.key, op.key_bytes, &held);
+        response_memory_get_value(request, op.key, op.key_bytes, &held);
     /* A client may unlock by sending exactly the body that took the lock. An
      * empty body also unlocks, because that is what `terraform force-unlock`
      * sends. */
@@ -83,6 +84,7 @@ static int try_once(struct http_request *request, struct kv_operation op,
     } else if (found == KV_FOUND &&
                (held.flags != IS_A_LOCK ||
                 !(is_holder(body, &held) || (!locks && may_unlock)))) {
+        request->is_read_only = true;
         status = respond_locked(request, &held);
     } else if (locks != (found == KV_FOUND)) {
         op.index = held.changed_index;

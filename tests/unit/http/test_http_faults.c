@@ -40,7 +40,7 @@ ssize_t send(int fd, const void *bytes, size_t count, int flags)
         errno = ENOBUFS;
         return -1;
     }
-    if (count > BIG_BYTES) {
+    if (count >= BIG_BYTES) {
         atomic_store(&broken_fd, fd);
         count = BIG_BYTES / 2;
     }
@@ -66,7 +66,7 @@ HTTP_TEST(half_an_answer_is_the_last, f)
            0) {
         count += (size_t)got;
     }
-    t_u64_eq(count, BIG_BYTES / 2);
+    t_u64_eq(strlen(strstr(received, "\r\n\r\n") + 4), BIG_BYTES / 2);
     (void)close(fd);
 }
 

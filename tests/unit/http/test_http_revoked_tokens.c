@@ -1,0 +1,181 @@
+/* SPDX-License-Identifier: MIT
+ *
+ * test_http_revoked_tokens.c - tests requests whose token changes while they
+ * wait: for a key to change, for a read barrier, or for their own body.
+ */
+#include <sched.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "tests/t.h"
+#include "tests/unit/http/http_fixture.h"
+
+#define TOKEN   "0123456789client"
+#define OTHER   "0123456789others"
+#define HEADERS " HTTP/1.1\r\nHost: localhost\r\nX-Consul-Token: " TOKEN "\r\n"
+
+static const struct acl_entry granted = {HTTP_ROLE_WRITE, TOKEN, ""};
+static const struct acl_entry removed = {HTTP_ROLE_WRITE, OTHER, ""};
+
+static int set_up(void **state)
+{
+    struct http_fixture *f = http_fixture_start(
+        &(struct http_settings){.acl = &granted,
+                                .acl_count = 1,
+                                .request_timeout_ms = HTTP_TEST_TIMEOUT_MS});
+
+    http_fixture_put(f, "db", "old", 3, KV_TEXT);
+    *state = f;
+    return 0;
+}
+
+static int send_request(const struct http_fixture *f, const char *line,
+                        const char *body)
+{
+    const int fd = http_client_connect(f->port);
+    char text[512];
+    const int bytes = snprintf(text, sizeof(text),
+                               "%s" HEADERS "Content-Length: %zu\r\n\r\n%s",
+                               line, strlen(body), body);
+
+    assert_true(http_client_send(fd, text, (size_t)bytes));
+    return fd;
+}
+
+/* A NULL `body` accepts any. */
+static void expect(int fd, int status, const char *body)
+{
+    struct http_client_response reply =
+        http_client_receive(fd, true, HTTP_TEST_TIMEOUT_MS);
+
+    assert_int_equal(reply.status, status);
+    if (body != NULL) {
+        assert_string_equal((const char *)reply.body, body);
+    }
+    http_client_response_free(&reply);
+    (void)close(fd);
+}
+
+/* Starts a blocking query, replaces the tokens with `entry` while it waits, and
+ * then writes its key. */
+static int change_tokens_during_query(struct http_fixture *f,
+                                      const struct acl_entry *entry)
+{
+    const uint64_t until = net_clock_ns() + HTTP_TEST_TIMEOUT_MS * NS_PER_MS;
+    struct blocking_queries *queries = &f->http->blocking_queries;
+    const int fd = send_request(f, "GET /v1/kv/db?raw&index=1", "");
+    unsigned waiting = 0;
+
+    while (waiting == 0) {
+        assert_true(net_clock_ns() < until);
+        (void)sched_yield();
+        (void)pthread_mutex_lock(&queries->lock);
+        waiting = queries->waiting.count;
+        (void)pthread_mutex_unlock(&queries->lock);
+    }
+    http_set_acl(f->http, entry, 1);
+    http_fixture_put(f, "db", "new", 3, KV_TEXT);
+    return fd;
+}
+
+HTTP_TEST_AS(a_query_is_denied_if_its_token_was_removed, f, set_up)
+{
+    expect(change_tokens_during_query(f, &removed), 403, NULL);
+}
+
+HTTP_TEST_AS(a_query_is_denied_if_its_prefix_was_narrowed, f, set_up)
+{
+    const struct acl_entry narrowed = {HTTP_ROLE_WRITE, TOKEN, "web/"};
+
+    expect(change_tokens_during_query(f, &narrowed), 403, NULL);
+}
+
+HTTP_TEST_AS(a_query_is_answered_if_its_token_may_still_read, f, set_up)
+{
+    const struct acl_entry demoted = {HTTP_ROLE_READ, TOKEN, ""};
+
+    expect(change_tokens_during_query(f, &demoted), 200, "new");
+}
+
+HTTP_TEST(a_query_is_denied_if_authentication_was_enabled, f)
+{
+    http_fixture_put(f, "db", "old", 3, KV_TEXT);
+    expect(change_tokens_during_query(f, &removed), 403, NULL);
+}
+
+/* Sends a request, and removes its token while the event loop holds it. A write
+ * is then applied. */
+static int remove_token_in_event_loop(struct http_fixture *f, const char *line,
+                                      const char *body)
+{
+    const uint64_t calls = f->call_count;
+    struct request_result result = {.outcome = REQUEST_DONE};
+
+    http_set_acl(f->http, &granted, 1);
+    http_fixture_set_mode(f, MOCK_NEVER_COMPLETES);
+    const int fd = send_request(f, line, body);
+
+    http_fixture_await_requests(f, calls + 1);
+    http_set_acl(f->http, &removed, 1);
+    (void)pthread_mutex_lock(&f->lock);
+    const struct request_params *params = request_params_of(f->held);
+
+    if (params->type == REQUEST_WRITE) {
+        const struct raft_entry entry = {
+            .type = kv_command_entry_type(params->command),
+            .byte_count = (uint32_t)params->command_bytes,
+            .bytes = params->command};
+
+        result.result =
+            kv_apply(f->kv, ++f->index, &entry, &(struct raft_effects){0})
+                .result;
+    }
+    request_complete(f->held, &result);
+    f->held = NULL;
+    (void)pthread_mutex_unlock(&f->lock);
+    return fd;
+}
+
+#define GET_DB "{\"KV\":{\"Verb\":\"get\",\"Key\":\"db\"}}"
+
+HTTP_TEST_AS(a_read_is_denied_if_its_token_was_removed_in_the_barrier, f,
+             set_up)
+{
+    expect(remove_token_in_event_loop(f, "GET /v1/kv/db", ""), 403, NULL);
+    expect(remove_token_in_event_loop(f, "GET /v1/session/list", ""), 403,
+           NULL);
+    expect(remove_token_in_event_loop(f, "GET /key/db", ""), 401, NULL);
+    expect(remove_token_in_event_loop(f, "PUT /v1/txn", "[" GET_DB "]"), 403,
+           NULL);
+}
+
+HTTP_TEST_AS(an_executed_write_is_confirmed_without_what_it_read, f, set_up)
+{
+    expect(remove_token_in_event_loop(f, "PUT /v1/kv/a", "1"), 200, "true");
+    expect(remove_token_in_event_loop(
+               f, "PUT /v1/txn",
+               "[{\"KV\":{\"Verb\":\"set\",\"Key\":\"b\"}}," GET_DB "]"),
+           200, "{\"Results\":null,\"Errors\":null}");
+}
+
+HTTP_TEST_AS(a_write_is_denied_if_its_token_was_removed_before_its_body, f,
+             set_up)
+{
+    static const char head[] =
+        "PUT /v1/kv/db" HEADERS
+        "Content-Length: 3\r\nExpect: 100-continue\r\n\r\n";
+    const uint64_t hash = http_fixture_hash(f);
+    const int fd = http_client_connect(f->port);
+
+    assert_true(http_client_send(fd, head, strlen(head)));
+    struct http_client_response go_ahead =
+        http_client_receive(fd, false, HTTP_TEST_TIMEOUT_MS);
+
+    assert_int_equal(go_ahead.status, 100);
+    http_client_response_free(&go_ahead);
+    http_set_acl(f->http, &removed, 1);
+    assert_true(http_client_send(fd, "new", 3));
+    expect(fd, 403, NULL);
+    t_u64_eq(http_fixture_hash(f), hash);
+}
