@@ -259,7 +259,8 @@ ERROR(NO_LEADER_TO_REDIRECT_TO, "no_leader", 503, NOT_EXECUTED,
       "node is not the leader", "{}: nothing was done")
 ERROR(LEADER_UNREACHABLE, "no_leader", 503, NOT_EXECUTED, NULL,
       "the leader cannot be reached at {}: the request was not forwarded, so "
-      "nothing was done; try again")
+      "nothing was done; try again. If this persists, check the leader's HTTP "
+      "address (--http-advertise)")
 ERROR(CUT_OFF, "no_leader", 503, NOT_EXECUTED, NULL,
       "no leader: this server has lost touch with the cluster, so it cannot "
       "tell whether the keys have changed; ask another server")

@@ -24,13 +24,22 @@ static bool lost_its_leader(const struct http_request *request,
            net_clock_ns() < request->deadline_ns;
 }
 
+static bool knows_leader(struct http *http)
+{
+    (void)pthread_mutex_lock(&http->view_lock);
+    const bool is_known = http->view.raft.leader_id != RAFT_NO_SERVER;
+
+    (void)pthread_mutex_unlock(&http->view_lock);
+    return is_known;
+}
+
 static int respond_not_done(struct http_request *request,
                             const struct request_params *params,
                             const struct request_result *result)
 {
     if (request->outcome_unknown || (lost_its_leader(request, params, result) &&
                                      !atomic_load(&request->http->is_leader))) {
-        return respond_outcome_unknown(request, "no answer from the leader");
+        return respond_outcome_unknown(request, NO_ANSWER_FROM_LEADER);
     }
     if (result->outcome == REQUEST_UNKNOWN && params->type != REQUEST_WRITE) {
         return respond_error_with(request,
@@ -39,70 +48,74 @@ static int respond_not_done(struct http_request *request,
                                       : ERR_READ_TIMEOUT,
                                   "no answer in time");
     }
+    /* Without a leader, requests pile up and time out. Report the cause. */
+    if (result->outcome == REQUEST_BUSY && !result->is_disk_full &&
+        !knows_leader(request->http)) {
+        return respond_no_leader(request);
+    }
     return result->outcome == REQUEST_NOT_LEADER &&
-                   request->error_format == ERROR_CONSUL
+                   request_is_retried_here(request)
                ? respond_no_leader(request)
                : respond_failure(request, result);
 }
 
-/* Returns true if this server should wait for a new leader and then retry the
- * request. This applies only if a leader change made the request fail without
- * any effect.
- *
- * We retry only for Consul clients, which do not retry by themselves. A
- * forwarded request is retried by the follower that forwarded it. */
-static bool may_wait(const struct http_request *request,
-                     const struct request_result *result)
+/* Returns true if a change of leader made the request fail without any
+ * effect. */
+static bool needs_other_leader(const struct request_result *result)
 {
-    return request->error_format == ERROR_CONSUL &&
-           !request_was_forwarded(request) &&
-           (result->outcome == REQUEST_NOT_LEADER ||
-            result->outcome == REQUEST_SUPERSEDED);
+    return result->outcome == REQUEST_NOT_LEADER ||
+           result->outcome == REQUEST_SUPERSEDED;
 }
 
-int submit_and_wait(struct http_request *request,
-                    const struct request_params *params,
-                    struct request_result *result)
+int submit_and_wait(struct http_request *request, enum leader_need need,
+                    struct request_params params, struct request_result *result)
 {
     struct http *http = request->http;
     int status = 0;
 
-    request->leader_wait_until_ns =
-        request_deadline_within(request, http->leader_wait_ms);
+    if (choose_leader_route(request, need, params.command_bytes) ==
+        ROUTE_RAFT_CONNECTION) {
+        params.forwarding = FORWARD_ONCE;
+        params.until_ns = request->deadline_ns;
+        params.policy = request->policy;
+    }
+    request_start_leader_wait(request);
     do {
-        request_submit_and_wait(http->request_queue, params,
+        request_submit_and_wait(http->request_queue, &params,
                                 request->deadline_ns, result);
-        if (lost_its_leader(request, params, result) &&
+        if (lost_its_leader(request, &params, result) &&
             request_is_repeatable(request)) {
             request->outcome_unknown = true;
-            /* Restart the time limit for finding a new leader, because waiting
-             * for the old leader's response may have used it up. */
-            request->leader_wait_until_ns =
-                request_deadline_within(request, http->leader_wait_ms);
-        } else if (may_wait(request, result)) {
-            status = forward_to_leader(request, result->leader_http);
+            /* Waiting for the old leader may have used up the time for finding
+             * a new one. */
+            request_start_leader_wait(request);
+        } else if (needs_other_leader(result) &&
+                   request_is_retried_here(request)) {
+            status = forward_or_redirect(request, result->leader_http);
         } else {
             break;
         }
     } while (status == 0 &&
-             http_sleep_before_retry(http, request->leader_wait_until_ns));
+             http_sleep_before_retry(http, request->leader_wait_until_ns) &&
+             net_clock_ns() < request->deadline_ns);
     return status != 0 || result->outcome == REQUEST_DONE
                ? status
-               : respond_not_done(request, params, result);
+               : respond_not_done(request, &params, result);
 }
 
-/* Returns true if a follower must forward this write to the leader as a whole
- * HTTP request. There are two cases.
+/* Returns what a follower needs from the leader for this write. It needs the
+ * whole response in two cases.
  *
  * The first is a transaction. Its results are computed when its entry is
  * applied. A follower might skip that entry by installing a snapshot.
  *
  * The second is ending a session. The client needs access to all keys that the
  * session has locked. A lagging follower might not know all of those keys. */
-static bool needs_leaders_map(const struct kv_command *command)
+static enum leader_need need_of(const struct kv_command *command)
 {
-    return command->ticket != 0 ||
-           command->operations[0].type == KV_SESSION_END;
+    return command->ticket != 0 || command->operations[0].type == KV_SESSION_END
+               ? NEED_RESPONSE
+               : NEED_LOG_INDEX;
 }
 
 /* Encodes a command, submits it as one log entry, and waits for the result. */
@@ -116,14 +129,11 @@ static int encode_and_submit(struct http_request *request,
     if (command == NULL) {
         return respond_error(request, ERR_OUT_OF_MEMORY);
     }
-    struct request_params params = {
+    const struct request_params params = {
         .type = REQUEST_WRITE, .command = command, .command_bytes = bytes};
 
     kv_command_encode(write, command);
-    if (!needs_leaders_map(write)) {
-        forward_allow_peer_connection(request, &params);
-    }
-    const int status = submit_and_wait(request, &params, result);
+    const int status = submit_and_wait(request, need_of(write), params, result);
 
     free(command);
     return status;
@@ -181,6 +191,13 @@ int submit_command(struct http_request *request, struct kv_command command,
     default:
         break;
     }
+    /* The leader rejects a lock during its lock-delay without a log entry, and
+     * so without checking for an earlier attempt that is still on its way. */
+    if (request->outcome_unknown && result.index == 0) {
+        return respond_outcome_unknown(request, NO_ANSWER_FROM_LEADER);
+    }
+    /* The state machine gives every attempt the result of the first. */
+    request->outcome_unknown = false;
     return 0;
 }
 

@@ -414,7 +414,9 @@ HTTP_TEST(a_request_that_found_no_leader_says_why, f)
     f->http->leader_wait_ms = 0;
     expect(ask(f, "w?raw"), 500,
            "the leader cannot be reached at " OTHER_LEADER
-           ": the request was not forwarded, so nothing was done; try again",
+           ": Connection refused: the request was not forwarded, so nothing "
+           "was done; try again. If this persists, check the leader's HTTP "
+           "address (--http-advertise)",
            "");
 }
 

@@ -134,6 +134,19 @@ PAIR_TEST(a_numbered_write_that_may_be_done_is_not_called_undone, pair)
     write_numbered(pair, false);
 }
 
+/* The first leader may have applied the write, and then ended its session. */
+PAIR_TEST(the_next_leaders_rejection_of_a_resent_write_is_not_relayed, pair)
+{
+    const struct frozen frozen = freeze(
+        pair, "PUT /v1/kv/k HTTP/1.1\r\nHost: 127.0.0.1\r\nIdempotency-Key: "
+              "00000000-0000-8000-8000-000000000001:1\r\n"
+              "Content-Length: 1\r\n\r\n1");
+
+    follow(pair, pair->leader);
+    expect(&frozen, 500, "it may or may not happen");
+    http_fixture_await_requests(pair->leader, 1);
+}
+
 /* Each has two descriptors: the log and the other servers need some, too. */
 PAIR_TEST(so_many_wait_for_a_leader_and_no_more, pair)
 {

@@ -202,3 +202,41 @@ HTTP_TEST(a_rejected_repetition_leaves_the_outcome_unknown, f)
     idempotency_header(f, header);
     lose_leader(f, header, MOCK_BUSY, "may or may not happen");
 }
+
+/* The first attempt may have been applied before its session ended. */
+HTTP_TEST(a_repetition_whose_session_has_ended_leaves_the_outcome_unknown, f)
+{
+    char header[128], target[128];
+
+    idempotency_header(f, header);
+    (void)snprintf(target, sizeof(target), "/v1/session/destroy/%.36s",
+                   header + strlen("Idempotency-Key: "));
+    assert_int_equal(http_client_status(f->port, "PUT", target, NULL), 200);
+    lose_leader(f, header, MOCK_LEADER, "may or may not happen");
+}
+
+HTTP_TEST(a_repetition_that_a_later_write_overtook_leaves_the_outcome_unknown,
+          f)
+{
+    char header[128], later[128];
+
+    idempotency_header(f, header);
+    memcpy(later, header, sizeof(later));
+    strrchr(later, ':')[1] = '2';
+    http_client_extra_header = later;
+    assert_int_equal(http_client_status(f->port, "PUT", "/v1/kv/k", "2"), 200);
+    http_client_extra_header = NULL;
+    lose_leader(f, header, MOCK_LEADER, "may or may not happen");
+}
+
+HTTP_TEST(a_repetition_rejected_without_a_log_entry_leaves_the_outcome_unknown,
+          f)
+{
+    const struct request_result lock_delay = {.outcome = REQUEST_DONE,
+                                              .result = KV_CONDITION_FAILED};
+    char header[128];
+
+    idempotency_header(f, header);
+    http_fixture_script(f, &lock_delay, NULL);
+    lose_leader(f, header, MOCK_SCRIPTED, "may or may not happen");
+}
