@@ -10,6 +10,7 @@
 #   BENCH_ROUNDS       5                how often the systems take turns
 #   BENCH_CONNECTIONS  "1 16 64 256"    numbers of requests in flight
 #   BENCH_DELAYS       "2 10"           milliseconds added to each fsync (slow disks)
+#   BENCH_LONG_SECONDS 30               duration of the load for tail latency; 0: none
 #   BENCH_BASELINE                      another raftd program to compare with
 #   ETCD, CONSUL       etcd, consul     the programs
 set -euo pipefail
@@ -30,6 +31,7 @@ fi
 . tests/bench/systems.sh
 
 seconds=${BENCH_SECONDS:-2}
+long_seconds=${BENCH_LONG_SECONDS:-30}
 rounds=${BENCH_ROUNDS:-5}
 read -ra in_flight_counts <<<"${BENCH_CONNECTIONS:-1 16 64 256}"
 read -ra delays <<<"${BENCH_DELAYS-2 10}"
@@ -44,7 +46,7 @@ if command -v "${CONSUL:=consul}" >/dev/null; then systems+=(consul); fi
 if [[ -n ${BENCH_BASELINE:-} ]]; then systems+=(baseline); fi
 
 # Appends a line for peers.awk.
-record() { # scenario, operation, requests in flight, client, rate, CPU
+record() { # scenario, operation, requests in flight, client, rate, further figures
     echo "$round $*" >>"$ROWS"
 }
 
@@ -176,10 +178,49 @@ measure_with_slow_disk() { # milliseconds
     stop_nodes
 }
 
+peak_memory_mib() { # process ID...
+    local process
+    for process; do cat "/proc/$process/status"; done |
+        awk '/^VmHWM:/ && $2 > peak { peak = $2 } END { print peak / 1024 }'
+}
+
+# Writes for long enough that every server takes a snapshot with its default settings.
+# Records the percentiles of the latency, and the peak memory of the largest server.
+measure_tail_latency() {
+    local client arguments first_index count
+    client=$(clients_of_system | sed -n 1p)
+    start_system
+    first_index=$(applied_indexes | tail -n 1)
+    set_h2load_arguments "$client" write $typical_in_flight "$leader"
+    rm -f "$work/requests"
+    h2load --duration "$long_seconds" --log-file "$work/requests" "${arguments[@]}" >/dev/null
+    # Each line of the log is a start time, a status and a latency in microseconds.
+    awk '$2 == 200 { print $3 / 1000 }' "$work/requests" | sort -n >"$work/latencies"
+    count=$(wc -l <"$work/latencies")
+    if ((count < $(wc -l <"$work/requests"))) || ! await_index $((first_index + count)); then
+        say "does not count: $system, long load: some writes failed"
+        errors=$((errors + 1))
+    elif ! all_have_a_snapshot; then
+        say "does not count: $system took no snapshot; raise BENCH_LONG_SECONDS"
+        errors=$((errors + 1))
+    else
+        record long write $typical_in_flight "$client" $((count / long_seconds)) \
+            "$(sed -n "$((count / 2))p" "$work/latencies")" \
+            "$(sed -n "$((count * 99 / 100))p" "$work/latencies")" \
+            "$(sed -n "$((count * 999 / 1000))p" "$work/latencies")" \
+            "$(tail -n 1 "$work/latencies")" "$(peak_memory_mib "${pid[@]}")"
+    fi
+    stop_nodes
+}
+
 for ((round = 1; round <= rounds; round++)); do
     for system in "${systems[@]}"; do
         say "round $round of $rounds: $system"
         measure_without_watchers
+        # Consul looks for a snapshot to take only every 30 to 60 seconds.
+        if [[ $system != consul ]] && ((long_seconds > 0)); then
+            measure_tail_latency
+        fi
         if [[ $system == raftd || $system == consul ]]; then
             measure_with_watchers
         fi

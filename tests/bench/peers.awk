@@ -6,6 +6,7 @@
 # Input fields: round, scenario, operation, requests in flight, client, operations per
 # second, and the servers' CPU (microseconds per operation; percent of a core if idle).
 # A "load" below is a scenario, an operation and a number of requests in flight.
+# The scenario "long" has the figures of long_titles after its client.
 
 BEGIN {
     client_count = split("raftd baseline etcd-multiplexed etcd-separate consul", clients)
@@ -16,6 +17,14 @@ BEGIN {
     name["etcd"] = "etcd"
     name["consul"] = "Consul"
     rival_count = split("baseline etcd consul", rivals)
+    long_count = split("Writes per second|Median, ms|p99, ms|p99.9, ms|Slowest, ms|" \
+        "Peak memory, MiB", long_titles, "|")
+}
+
+$2 == "long" {
+    for (i = 1; i <= long_count; i++) long_figures[$1, i, $5] = $(5 + i)
+    has_long[$5] = 1
+    next
 }
 
 {
@@ -102,6 +111,23 @@ function print_table(title, what, columns, column_count,    i, j, rule, cell) {
     }
 }
 
+function print_long_table(    i, j, rule) {
+    printf "\n| Long write load |"
+    rule = "|---|"
+    for (i = 1; i <= long_count; i++) {
+        printf " %s |", long_titles[i]
+        rule = rule "--:|"
+    }
+    print "\n" rule
+    for (j = 1; j <= client_count; j++) {
+        if (!(clients[j] in has_long)) continue
+        printf "| %s |", name[clients[j]]
+        for (i = 1; i <= long_count; i++)
+            printf " %s |", format(median_of_rounds(long_figures, i, clients[j]))
+        print ""
+    }
+}
+
 # Draws the rates with 64 requests in flight, at the leader and at all three servers.
 function draw_chart(    shown, shown_count, systems, highest, i, j, y, value, width) {
     split("raftd etcd consul", systems)
@@ -145,5 +171,6 @@ END {
     print_table("raftd's rate divided by that of", "ratio", rivals, rival_count)
     print_table("Thousands per second", "rate", clients, client_count)
     print_table("CPU in µs per operation", "cpu", clients, client_count)
+    if ("raftd" in has_long) print_long_table()
     if (chart != "") draw_chart()
 }

@@ -79,6 +79,14 @@ applied_indexes() {
         grep -oE '"(applied_index|revision)":"?[0-9]+' | grep -oE '[0-9]+$' | sort -n
 }
 
+all_have_a_snapshot() {
+    local node pattern='snapshot-*'
+    [[ $system != etcd ]] || pattern='member/snap/*.snap'
+    for node in 1 2 3; do
+        compgen -G "${directory[node]}/$pattern" >/dev/null || return 1
+    done
+}
+
 # Starts three servers with fresh data, and sets the addresses `leader` and `follower`.
 start_system() {
     local node _ gossip_port=()

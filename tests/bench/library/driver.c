@@ -2,7 +2,7 @@
  *
  * driver.c - measures one round of the library benchmark (Linux only).
  *
- *     PROGRAM SECONDS DIRECTORY ADDRESS ADDRESS ADDRESS
+ *     PROGRAM SECONDS IN_FLIGHT BATCH DIRECTORY ADDRESS ADDRESS ADDRESS
  *
  * It prints the writes per second, and the CPU time per write in microseconds,
  * summed over the three server processes. It fails unless every server applied
@@ -37,6 +37,7 @@ static struct shared {
     atomic_bool load_ended;
 } * shared;
 
+static uint64_t in_flight;
 static pid_t server_pids[SERVERS]; /* in the driver; 0 if not running */
 static int this_server;            /* in a server */
 
@@ -84,7 +85,7 @@ bool begin_entry(char entry[ENTRY_BYTES])
     struct tally begun = {shared->begun.count, shared->begun.checksum};
 
     if (shared->load_ended ||
-        begun.count - shared->acknowledged.count == IN_FLIGHT) {
+        begun.count - shared->acknowledged.count == in_flight) {
         return false;
     }
     memset(entry, 'x', ENTRY_BYTES);
@@ -187,7 +188,8 @@ static bool all_have_every_entry(void)
     return shared->acknowledged.count == shared->begun.count;
 }
 
-static void start_servers(const char *parent, char *const addresses[SERVERS])
+static void start_servers(const char *parent, char *const addresses[SERVERS],
+                          unsigned batch)
 {
     int zero = open("/dev/zero", O_RDWR);
 
@@ -211,20 +213,33 @@ static void start_servers(const char *parent, char *const addresses[SERVERS])
         if (server_pids[i] == 0) {
             memset(server_pids, 0, sizeof server_pids);
             this_server = i;
-            run_server(i, directory, addresses);
+            run_server(i, directory, addresses, batch);
         }
     }
 }
 
+static long parse_count(const char *name, const char *text, long max)
+{
+    const long count = strtol(text, NULL, 10);
+
+    if (count < 1 || count > max) {
+        fail(name, "it is out of range");
+    }
+    return count;
+}
+
 int main(int argc, char **argv)
 {
-    long seconds = argc == 3 + SERVERS ? strtol(argv[1], NULL, 10) : 0;
-
-    if (seconds < 1 || seconds > 3600) {
-        fail("usage", "SECONDS (1 to 3600) DIRECTORY ADDRESS ADDRESS ADDRESS");
+    if (argc != 5 + SERVERS) {
+        fail("usage",
+             "SECONDS IN_FLIGHT BATCH DIRECTORY ADDRESS ADDRESS ADDRESS");
     }
+    const long seconds = parse_count("SECONDS", argv[1], 3600);
+    const long batch = parse_count("BATCH", argv[3], MAX_IN_FLIGHT);
+
+    in_flight = (uint64_t)parse_count("IN_FLIGHT", argv[2], MAX_IN_FLIGHT);
     signal(SIGPIPE, SIG_IGN);
-    start_servers(argv[2], &argv[3]);
+    start_servers(argv[4], &argv[5], (unsigned)batch);
     wait_until(all_are_applying, "the cluster did not start");
     let_servers_run(WARM_UP_MS);
 

@@ -15,7 +15,7 @@
 enum {
     SERVERS = 3,
     ENTRY_BYTES = 64,
-    IN_FLIGHT = 256,
+    MAX_IN_FLIGHT = 256,
     ELECTION_TIMEOUT_MS = 1000 /* an election would spoil the round */
 };
 
@@ -24,11 +24,12 @@ struct tally {
     uint64_t count, checksum;
 };
 
-/* Runs server `self` (from 0) until the process is killed. */
+/* Runs server `self` (from 0) until the process is killed. As leader, it
+ * passes at most `batch` entries to the library in one call. */
 _Noreturn void run_server(int self, const char *directory,
-                          char *const addresses[SERVERS]);
+                          char *const addresses[SERVERS], unsigned batch);
 
-/* Fills in the leader's next entry. Returns false if IN_FLIGHT entries are in
+/* Fills in the leader's next entry. Returns false if enough entries are in
  * flight, or if the load has ended. */
 bool begin_entry(char entry[ENTRY_BYTES]);
 /* Reports that the leader has committed and applied one more of its entries. */

@@ -4,7 +4,7 @@
  * library (0.15, the package libraft-dev of Debian 12) and its libuv backend.
  *
  * Once per loop iteration, the leader passes its new entries to raft_apply() in
- * batches. BENCH_BATCH in the environment limits the size of a batch.
+ * batches.
  */
 #include <raft.h>
 #include <raft/uv.h>
@@ -21,7 +21,7 @@ enum { SNAPSHOT_THRESHOLD = 700000, SNAPSHOT_TRAILING = 8192 };
 
 static struct raft raft;
 static struct tally state;
-static unsigned max_batch = IN_FLIGHT;
+static unsigned max_batch;
 
 static void check(int status, const char *what)
 {
@@ -94,7 +94,7 @@ static void on_batch_done(struct raft_apply *request, int status, void *result)
 /* Returns false if there was no entry to propose. */
 static bool propose_batch(void)
 {
-    struct raft_buffer batch[IN_FLIGHT];
+    struct raft_buffer batch[MAX_IN_FLIGHT];
     char entry[ENTRY_BYTES];
     unsigned count = 0;
 
@@ -141,7 +141,8 @@ static void bootstrap(char *const addresses[SERVERS])
     raft_configuration_close(&members);
 }
 
-void run_server(int self, const char *directory, char *const addresses[SERVERS])
+void run_server(int self, const char *directory, char *const addresses[SERVERS],
+                unsigned batch)
 {
     static struct raft_fsm fsm = {
         .version = 1, .apply = apply, .snapshot = snapshot, .restore = restore};
@@ -149,14 +150,8 @@ void run_server(int self, const char *directory, char *const addresses[SERVERS])
     static struct raft_io io;
     static uv_prepare_t before_waiting;
     uv_loop_t *loop = uv_default_loop();
-    const char *batch = getenv("BENCH_BATCH");
 
-    if (batch != NULL) {
-        max_batch = (unsigned)strtoul(batch, NULL, 10);
-    }
-    if (max_batch < 1 || max_batch > IN_FLIGHT) {
-        fail("BENCH_BATCH", "it must be between 1 and 256");
-    }
+    max_batch = batch;
     srand((unsigned)getpid()); /* the election timeouts come from rand() */
     check(raft_uv_tcp_init(&transport, loop), "raft_uv_tcp_init");
     check(raft_uv_init(&io, loop, directory, &transport), "raft_uv_init");
