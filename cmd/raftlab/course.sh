@@ -1,8 +1,8 @@
 #!/bin/sh
 # course.sh - prints an HTML page for the instructor.
 #
-# The output has a section for each week of the course in docs/teaching.md. A section
-# holds the lecture's scenarios, exam questions, and the solutions of the exercises.
+# The output has a section for each week of the eight-week course in docs/teaching.md. A
+# section holds the lecture's scenarios, exam questions, and the solutions of the exercises.
 #
 # Save the generated page next to page.html, the browser simulator, so that its links
 # work. $B is the build directory.
@@ -48,7 +48,7 @@ summary { cursor: pointer; }
 </style>
 <h1>A course on Raft: instructor's page</h1>
 END
-weeks() { grep -E '^\| [1-9] \|' docs/teaching.md; }
+weeks() { sed -n '/^## An eight-week/,$p' docs/teaching.md | grep -E '^\| [1-9] \|'; }
 weeks | while IFS='|' read -r _ week sections _ play lab bugs _; do
     week=$(echo "$week" | tr -d ' ')
     lab=$(echo "$lab" | tr -cd '0-9')
