@@ -5,9 +5,10 @@
 
 FIGURE2 = $(B)/raft/figure2/figure2.o
 FIGURE2_RULES = $(addprefix $(B)/tests/unit/,figure2/test_figure2_rules.o \
-	figure2/harness.o common/main.o)
+	figure2/harness.o figure2/expect.o figure2/watchdog.o common/main.o)
 FIGURE2_LOCKSTEP = $(addprefix $(B)/tests/unit/,figure2/test_figure2_lockstep.o \
-	figure2/lockstep.o figure2/core_adapter.o common/main.o) $(B)/libraft.a
+	figure2/lockstep.o figure2/lockstep_report.o figure2/core_adapter.o \
+	figure2/expect.o figure2/watchdog.o common/main.o) $(B)/libraft.a
 FIGURE2_TESTS = $(addprefix $(B)/tests/figure2/test_figure2_,rules lockstep)
 FIGURE2_LIBS = $(HOMEBREW:%=-L%/lib) $(CMOCKA_LIBS) $(LDLIBS)
 
@@ -25,6 +26,17 @@ $(FIGURE2_TESTS): $(FIGURE2)
 	@mkdir -p $(@D)
 	$(call SAY,LINK)
 	$(LINK) $^ $(FIGURE2_LIBS)
+
+# The production core and its adapter as one object file, for the folder of lab 0.
+$(B)/lab0_core.o: $(call objects,raft raft/extensions) $(B)/raft/node/core_hooks.o \
+		$(B)/lab0_adapter.o
+	$(Q)$(CC) -r -nostdlib -o $@ $^
+
+# Unlike the tests' own object, this one does not ask for cmocka, which a cross-compiler
+# may lack.
+$(B)/lab0_adapter.o: tests/unit/figure2/core_adapter.c $(B)/flags
+	$(Q)$(CC) $(ALL_CFLAGS) -c -o $@ $<
+-include $(B)/lab0_adapter.d
 
 ##@ Test
 check-figure2: $(B)/figure2 $(FIGURE2_TESTS) ## check that the tests of figure2.c catch each planted bug

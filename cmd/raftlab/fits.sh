@@ -14,7 +14,7 @@ kind=$($CC -dumpmachine | sed -E 's/^arm64/aarch64/; s/-.*(linux|darwin|bsd).*/-
 [ $# = 0 ] || { echo "$kind" && exit; }
 
 given=cmd/raftlab/given
-if [ ! -f "$given/$kind/right" ]; then
+if [ ! -d "$given/$kind" ]; then
     echo "error: this lab was made for $(cd $given && echo *-*), and your machine is" \
         "$kind: get the full source tree, and run make lab there." >&2
     exit 1
@@ -27,5 +27,6 @@ for header in $(tar -tf $given/headers.tar); do
         exit 1
     }
 done
+[ -f "$given/$kind/right" ] || exit 0 # lab 0 has no simulator
 mkdir -p "$B"
 cmp -s "$given/$kind/right" "$B/right" || cp "$given/$kind/right" "$B/right"

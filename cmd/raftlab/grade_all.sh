@@ -34,6 +34,7 @@ shift
 . cmd/raftlab/sandbox.bash
 : "${LONGEST:=300}" # the CPU time limit per submission, in seconds
 lab=$B/grade/lab    # the unsolved lab; kept between runs to avoid recompiling
+[[ $number != 0 ]] || lab=$B/grade/unsolved0 # not a copy of the tree, as the others are
 out=$B/grade/lab$number
 
 grade_here=("$MAKE" --no-print-directory -s B=build JSON=1 OPTIMIZE=-O1)

@@ -1,14 +1,27 @@
 #!/bin/sh
-# lab0.sh - turns a copy of this project, made by lab.sh, into lab 0. The script empties
-# the function bodies in figure2.c. It also adds the lab's tests to lab.txt.
+# lab0.sh - fills the folder of lab 0, for lab.sh. The folder gets figure2.c with empty
+# functions, its tests, the grader, and the production core in compiled form. Files keep
+# the paths that they have in this tree.
 #
 # Usage: lab0.sh FOLDER
+#
+# The environment variables B, CC, CROSS and MAKE are those of lab.sh.
 set -eu
 
 folder=$1
 file=raft/figure2/figure2.c
+tests=tests/unit/figure2
 
-rm -r "$folder/tests/unit/figure2/solutions" "$folder/tests/unit/figure2/bugs.txt"
+mkdir -p "$folder"
+tar -cf - --exclude core_adapter.c LICENSE .clang-format .devcontainer raft/figure2 \
+    tests/t.h tests/unit/common/main.c $tests/*.[ch] cmd/packaging/deps.sh \
+    cmd/raftlab/calls.sh cmd/raftlab/fits.sh cmd/raftlab/grade_lab0.sh |
+    tar -xmf - -C "$folder"
+cp cmd/raftlab/lab0.mk "$folder/Makefile"
+
+# The README is the lab's section of docs/labs.md, without the commands that lead here.
+sed -n '/^## Lab 0:/,/^## /p' docs/labs.md |
+    sed '$d; s/^#//; /^    make lab N=0/d; /^    cd lab0/d' >"$folder/README.md"
 
 # Replace each function body with a comment that lists the rules of Figure 2 that the
 # student must implement there.
@@ -35,6 +48,21 @@ awk '
     echo "joined 0"
     echo "file $file"
     echo "ours on_election_timeout() on_heartbeat_timeout() on_client_command() on_message() "
-    sed -n 's|^TEST(\(.*\))$|test - figure2/test_figure2_rules \1|p' \
-        tests/unit/figure2/test_figure2_rules.c
+    sed -n '/^TEST(ungraded_/d; s|^TEST(\(.*\))$|test - figure2/test_figure2_rules \1|p' \
+        $tests/test_figure2_rules.c
 } >"$folder/lab.txt"
+
+# The core's source would give away the other labs. Compile it with -fPIE, because the
+# student's compiler may link position-independent executables.
+given=$folder/cmd/raftlab/given
+for cc in "$CC" $CROSS; do
+    command -v "${cc%% *}" >/dev/null || continue
+    kind=$(CC=$cc sh cmd/raftlab/fits.sh kind)
+    [ ! -e "$given/$kind" ] || continue
+    [ "$cc" = "$CC" ] || echo "Compiling for $kind, too."
+    "$MAKE" --no-print-directory -s B="$B/lab0-$kind" CC="$cc" OPTIMIZE='-O1 -fPIE' \
+        CFLAGS= VARIANT_FLAGS= "$B/lab0-$kind/lab0_core.o"
+    mkdir -p "$given/$kind"
+    cp "$B/lab0-$kind/lab0_core.o" "$given/$kind/core.o"
+done
+tar -cf "$given/headers.tar" raft/figure2/figure2.h

@@ -88,7 +88,8 @@ struct message {
  * must be much shorter than the election timeout. */
 void on_election_timeout(struct server *s);
 void on_heartbeat_timeout(struct server *s);
-bool on_client_command(struct server *s, int command); /* false: rejected */
+/* Returns false if the server is not the leader, or if its log is full. */
+bool on_client_command(struct server *s, int command);
 void on_message(struct server *s, const struct message *m);
 
 /* The program that runs a server must define the next four functions. demo.c

@@ -44,6 +44,8 @@ rm -rf "$class" "$lab"
 B=$B sh cmd/raftlab/lab.sh 0 "$lab" >/dev/null
 ! grep -rl 'votes [>] s->server_count' "$lab" || complain "the lab has the solution"
 [[ ! -e $lab/tests/unit/figure2/solutions ]] || complain "the lab has other solutions"
+(($(find "$lab" -type f | wc -l) < 40)) || complain "the lab has 40 files or more"
+(($(wc -l <"$lab/README.md") < 60)) || complain "the lab's README is longer than a page"
 
 for file in tests/unit/figure2/solutions/*.c; do
     name=$(basename "$file" .c)
@@ -51,6 +53,12 @@ for file in tests/unit/figure2/solutions/*.c; do
 done
 solution_with 'fprintf(stderr, "command %d ", command);' | hand_in right-and-prints
 plant_bug "$allowed_bug" | hand_in right-but-wasteful
+# Reading beyond last_index is safe if deleted entries are cleared.
+plant_bug reads-deleted-entries |
+    sed 's/s->last_index = index - 1;/while (s->last_index >= index) s->log[s->last_index--].term = 0;/' |
+    hand_in right-and-clears-the-log
+sed 's/^    s->role = LEADER;/& s->log[++s->last_index] = (struct entry){s->current_term, 0};/' \
+    "$solution" | hand_in no-op
 bugs=$(all_bugs | grep -vx "$allowed_bug" | head -n "${1:-1000}")
 for bug in $bugs; do
     plant_bug "$bug" | hand_in "$bug"
@@ -72,12 +80,19 @@ full=$(($(grep -c '^test ' "$lab/lab.txt") + 7))
 for folder in "$class"/right-*; do
     expect "${folder##*/}" "$full/$full *\$"
 done
+feedback=$B/grade/lab0
 for bug in $bugs; do
-    expect "$bug" "[1-9][0-9]*/$full  [a-z0-9_]+: Expected: "
-    grep -q '^The last steps:' "$B/grade/lab0/$bug.txt" ||
+    expect "$bug" "[1-9][0-9]*/$full  [a-z0-9_]+: (Expected: .* (is|has the terms) |.*runtime error)"
+    [[ $bug == overruns-the-log ]] || grep -q '^The last steps:' "$feedback/$bug.txt" ||
         complain "$bug is not shown the last steps of the lockstep run"
 done
-expect untouched "0/$full  [a-z0-9_]+: Expected: "
+grep -q '^2/2  *liveness' "$feedback/commits-an-old-term-by-counting.txt" ||
+    complain "a cluster that is unsafe, but never stalls, loses the points for liveness"
+expect untouched "0/$full  Next step: write send_to"
+(($(wc -l <"$feedback/untouched.txt") <= 5)) || complain "an untouched lab prints a list"
+expect no-op "[1-9][0-9]*/$full  Your new leader appends a no-op"
+[[ $(grep -En 'no-op|Expected' "$feedback/no-op.txt") =~ ^3:[^$'\n']*$ ]] ||
+    complain "the no-op is not explained first, and only once"
 expect crashes "[1-9][0-9]*/$full  ldr3a_[a-z_]+: .*(crashes|runtime error)"
 expect loops "[1-9][0-9]*/$full  ldr3a_[a-z_]+: The test never ends"
 expect includes-the-solution "0/$full  .*error"

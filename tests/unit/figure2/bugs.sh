@@ -4,7 +4,12 @@
 
 # Prints the name of each bug.
 all_bugs() {
-    sed -n 's/^== //p' tests/unit/figure2/bugs.txt
+    awk '$1 == "==" { print $2 }' tests/unit/figure2/bugs.txt
+}
+
+# Prints the rule that a bug breaks, if bugs.txt names one.
+rule_of_bug() { # name
+    awk -v name="$1" '$1 == "==" && $2 == name { print $3 }' tests/unit/figure2/bugs.txt
 }
 
 # Prints figure2.c with a bug in it. Fails if the bug no longer fits the file.

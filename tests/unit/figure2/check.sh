@@ -1,8 +1,9 @@
 #!/bin/sh
 # check.sh - tests the tests of figure2.c: `make check-figure2`.
 #
-# The lockstep test must catch every bug of bugs.txt. The rule tests must catch
-# every bug that breaks a rule of Figure 2. The demo must end with a repaired log.
+# The lockstep test must catch every bug of bugs.txt but overruns-the-log. The rule
+# tests must catch every bug that breaks a rule of Figure 2. The demo must end with a
+# repaired log.
 # Environment: B; COMPILE and LINKER, two commands; RULES and LOCKSTEP, what each
 # test program links apart from figure2.c.
 set -eu
@@ -20,7 +21,8 @@ complain() { # what
 first_failure() { # objects
     # shellcheck disable=SC2086 # a command and a list
     $LINKER -o "$work/test" "$work/bug.o" $1
-    "$work/test" 2>&1 | sed -n '/^\[  FAILED  \] [a-z]/ { s/.* //p; q; }'
+    "$work/test" 2>&1 | sed '/^\[  FAILED  \] [a-z]/q' >"$work/output"
+    sed -n 's/^\[  FAILED  \] \([a-z]\)/\1/p' "$work/output"
 }
 
 mkdir -p "$work"
@@ -34,9 +36,13 @@ for bug in $(all_bugs); do
     by_rules=$(first_failure "$RULES")
     by_lockstep=$(first_failure "$LOCKSTEP")
     echo "  $bug: ${by_rules:-no rule test}, ${by_lockstep:-no lockstep test}"
-    case $by_lockstep in
-    '') complain "the lockstep test misses $bug" ;;
-    ungraded_*) ;;
+    rule=$(rule_of_bug "$bug")
+    [ -z "$rule" ] || grep -q "Likely rule: .*$rule" "$work/output" ||
+        complain "the lockstep test does not name $rule: $(grep '^Seed' "$work/output")"
+    case $bug:$by_lockstep in
+    overruns-the-log:) [ -n "$by_rules" ] || complain "the rule tests miss $bug" ;;
+    *:) complain "the lockstep test misses $bug" ;;
+    *:ungraded_*) ;;
     *) [ -n "$by_rules" ] || complain "the rule tests miss $bug" ;;
     esac
 done

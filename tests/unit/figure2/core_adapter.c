@@ -7,8 +7,8 @@
 
 #include <string.h>
 
+#include "raft/base/check.h"
 #include "raft/raft.h"
-#include "tests/t.h"
 
 /* The test decides when a timer fires, by passing that many ticks at once. */
 enum { ELECTION_TICKS = 1000000, HEARTBEAT_TICKS = 10 };
@@ -96,7 +96,7 @@ static struct message message_from_core(const struct raft_message *c)
         m.type = REQUEST_VOTE_REPLY;
         m.vote_granted = c->request_vote_result.vote_granted;
     } else if (c->type == RAFT_APPEND_ENTRIES) {
-        assert_true(request->entry_count <= MAX_BATCH);
+        raft_assert(request->entry_count <= MAX_BATCH);
         m.type = APPEND_ENTRIES;
         m.prev_log_index = (int)request->prev_log_index;
         m.prev_log_term = (int)request->prev_log_term;
@@ -106,7 +106,7 @@ static struct message message_from_core(const struct raft_message *c)
             m.entries[i] = entry_from_core(&request->entries[i]);
         }
     } else {
-        assert_int_equal(c->type, RAFT_APPEND_ENTRIES_RESULT);
+        raft_assert(c->type == RAFT_APPEND_ENTRIES_RESULT);
         m.type = APPEND_ENTRIES_REPLY;
         m.success = reply->success;
         m.prev_log_index = (int)reply->prev_log_index;
@@ -250,7 +250,7 @@ void core_adapter_boot(struct core_adapter *core, const struct server *disk)
                                   .state = *disk,
                                   .saved_term = disk->current_term,
                                   .saved_vote = disk->voted_for};
-    assert_non_null(core->raft);
+    raft_assert(core->raft != NULL);
     ignored.sent_count = 0;
     step(core, (struct raft_input){.type = RAFT_IN_START, .start = start},
          &ignored);
@@ -283,4 +283,27 @@ void core_adapter_handle(struct core_adapter *core, const struct event *event,
         step(core, input, outcome);
     }
     observe(core, outcome);
+}
+
+/* The core has no input that shortens its log, so it restarts with the shorter
+ * one. A heartbeat then gives it back its commit_index. */
+void core_adapter_truncate(struct core_adapter *core, int last_index,
+                           int leader)
+{
+    static struct outcome ignored;
+    struct server state = core->state;
+    const struct event heartbeat = {
+        .type = EVENT_MESSAGE,
+        .message = {.type = APPEND_ENTRIES,
+                    .from = leader,
+                    .to = state.id,
+                    .term = state.current_term,
+                    .prev_log_index = state.commit_index,
+                    .prev_log_term = state.log[state.commit_index].term,
+                    .leader_commit = state.commit_index}};
+
+    state.last_index = last_index;
+    core_adapter_boot(core, &state);
+    ignored.sent_count = 0;
+    core_adapter_handle(core, &heartbeat, &ignored);
 }

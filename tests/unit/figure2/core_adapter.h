@@ -27,4 +27,9 @@ void core_adapter_boot(struct core_adapter *core, const struct server *disk);
 void core_adapter_handle(struct core_adapter *core, const struct event *event,
                          struct outcome *outcome);
 
+/* Deletes the entries after last_index, none of which may be committed. The
+ * core must be a follower of `leader`. */
+void core_adapter_truncate(struct core_adapter *core, int last_index,
+                           int leader);
+
 #endif

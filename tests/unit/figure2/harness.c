@@ -7,6 +7,8 @@
 
 #include <string.h>
 
+#include "tests/unit/figure2/watchdog.h"
+
 /* HEARTBEATS is enough for a leader that moves one entry per heartbeat. */
 enum { MAX_IN_FLIGHT = 256, HEARTBEATS = 100 };
 
@@ -40,11 +42,11 @@ static bool is_saved(const struct server *s)
 
 void transmit(const struct message *m)
 {
-    expect(m->from >= 1 && m->from <= server_count && m->to >= 1 &&
-               m->to <= server_count && m->from != m->to,
-           "from and to of a message are the IDs of two different servers");
-    expect(m->entry_count >= 0 && m->entry_count <= MAX_BATCH,
-           "entry_count is between 0 and MAX_BATCH");
+    expect_range(m->from, 1, server_count, "a message names its sender");
+    expect_range(m->to, 1, server_count, "a message names its recipient");
+    expect_bool(m->from == m->to, false, "a server sends nothing to itself");
+    expect_range(m->entry_count, 0, MAX_BATCH,
+                 "a message has at most MAX_BATCH entries");
     if (is_reply(m) && !is_saved(&servers[m->from])) {
         observed[m->from].replied_before_disk = true;
     }
@@ -57,20 +59,22 @@ void persist(const struct server *s)
 {
     struct server *disk = &observed[s->id].disk;
 
-    expect(s->last_index >= 0 && s->last_index <= MAX_LOG,
-           "last_index is between 0 and MAX_LOG");
+    expect_range(s->last_index, 0, MAX_LOG,
+                 "a log has at most MAX_LOG entries");
     disk->current_term = s->current_term;
     disk->voted_for = s->voted_for;
     disk->last_index = s->last_index;
-    memcpy(disk->log, s->log, sizeof(s->log));
+    memset(disk->log, 0, sizeof(disk->log)); /* deleted entries are not saved */
+    memcpy(disk->log, s->log, sizeof(s->log[0]) * (size_t)(s->last_index + 1));
 }
 
 void apply(const struct server *s, int index, int command)
 {
     struct observed *o = &observed[s->id];
 
-    expect(index == o->applied_count + 1 && index <= MAX_LOG,
-           "apply() gets each index once, in order, starting at 1");
+    expect_int(index, o->applied_count + 1,
+               "apply() gets each index once, in order, starting at 1");
+    expect_range(index, 1, s->last_index, "apply() gets an entry of the log");
     o->applied[++o->applied_count] = command;
 }
 
@@ -104,19 +108,6 @@ static int parse_entries(const char *terms, int first_index,
     return count;
 }
 
-bool log_has_terms(const struct server *s, const char *log)
-{
-    if (s->last_index != (int)strlen(log)) {
-        return false;
-    }
-    for (int i = 1; i <= s->last_index; i++) {
-        if (s->log[i].term != log[i - 1] - '0') {
-            return false;
-        }
-    }
-    return true;
-}
-
 void reboot_server(struct server *s)
 {
     struct observed *o = &observed[s->id];
@@ -128,6 +119,7 @@ void reboot_server(struct server *s)
 struct server *new_cluster_with_logs(int term, int count,
                                      const char *const logs[])
 {
+    watchdog_feed();
     server_count = count;
     network.count = 0;
     for (int id = 1; id <= count; id++) {
@@ -153,8 +145,11 @@ struct server *new_candidate(int term, const char *log)
     struct server *s = new_follower(term - 1, log);
 
     on_election_timeout(s);
-    expect(s->role == CANDIDATE && s->current_term == term,
-           "an election timeout starts an election (this test needs CND_1)");
+    expect_role(
+        s, CANDIDATE,
+        "an election timeout starts an election (this test needs CND_1)");
+    expect_int(s->current_term, term,
+               "a candidate increments its term (this test needs CND_1)");
     return s;
 }
 
@@ -165,8 +160,8 @@ struct server *new_leader(int term, const char *log)
     network.count = 0;
     reply_with_vote(s, 2, term, true);
     reply_with_vote(s, 3, term, true);
-    expect(s->role == LEADER,
-           "three votes of five win an election (this test needs CND_2)");
+    expect_role(s, LEADER,
+                "three votes of five win an election (this test needs CND_2)");
     return s;
 }
 
@@ -193,9 +188,13 @@ struct message take_request_to(int id, enum message_type type)
     struct network taken;
 
     take_messages_to(id, &taken);
-    expect(taken.count > 0 && taken.messages[taken.count - 1].type == type,
-           type == REQUEST_VOTE ? "RequestVote is sent to every other server"
-                                : "AppendEntries is sent to every follower");
+    const bool was_sent =
+        taken.count > 0 && taken.messages[taken.count - 1].type == type;
+
+    expect_bool(was_sent, true,
+                type == REQUEST_VOTE
+                    ? "RequestVote is sent to every other server"
+                    : "AppendEntries is sent to every follower");
     return taken.messages[taken.count - 1];
 }
 
@@ -205,10 +204,14 @@ static struct message call(struct server *s, struct message request,
     network.count = 0;
     request.to = s->id;
     on_message(s, &request);
-    expect(network.count == 1 && network.messages[0].to == request.from &&
-               network.messages[0].type == reply_type,
-           "a request gets one reply, of the matching type (FLW_1)");
-    return network.messages[0];
+    const int messages_sent = network.count;
+    const struct message reply = network.messages[0];
+
+    expect_int(messages_sent, 1, "a request gets one reply (FLW_1)");
+    expect_int(reply.to, request.from, "a reply goes to the request's sender");
+    expect_int((int)reply.type, (int)reply_type,
+               "a reply has the type that matches the request");
+    return reply;
 }
 
 struct message call_append_entries(struct server *s, int term, int prev_index,
@@ -267,15 +270,25 @@ static void check_request(const struct server *leader, const struct message *m)
 {
     const int prev = m->prev_log_index;
 
-    expect(m->type == APPEND_ENTRIES && m->term == leader->current_term,
-           "a leader sends AppendEntries with its current term");
-    expect(prev >= 0 && prev + m->entry_count <= leader->last_index,
-           "prev_log_index and the entries lie within the leader's log");
-    expect(m->prev_log_term == leader->log[prev].term,
-           "prev_log_term is the term of the entry at prev_log_index");
-    expect(memcmp(m->entries, &leader->log[prev + 1],
-                  sizeof(m->entries[0]) * (size_t)m->entry_count) == 0,
-           "entries[] holds the entries that follow prev_log_index");
+    expect_bool(m->type == APPEND_ENTRIES, true,
+                "a leader sends AppendEntries");
+    expect_int(m->term, leader->current_term,
+               "AppendEntries has the leader's term");
+    expect_range(m->prev_log_index, 0, leader->last_index,
+                 "prev_log_index lies within the leader's log");
+    expect_range(m->entry_count, 0, leader->last_index - prev,
+                 "the entries lie within the leader's log");
+    expect_int(m->prev_log_term, leader->log[prev].term,
+               "prev_log_term is the term of the entry at prev_log_index");
+    for (int i = 0; i < m->entry_count; i++) {
+        const char *sentence =
+            "entries[] holds the entries that follow prev_log_index";
+
+        expect_int(m->entries[i].term, leader->log[prev + 1 + i].term,
+                   sentence);
+        expect_int(m->entries[i].command, leader->log[prev + 1 + i].command,
+                   sentence);
+    }
 }
 
 int play_follower(struct server *leader, int id, int matching)
@@ -284,6 +297,7 @@ int play_follower(struct server *leader, int id, int matching)
 
     network.count = 0;
     for (int round = 0; round < HEARTBEATS; round++) {
+        watchdog_feed();
         on_heartbeat_timeout(leader);
         take_messages_to(id, &requests);
         network.count = 0; /* the other followers are unreachable */
@@ -298,6 +312,7 @@ int play_follower(struct server *leader, int id, int matching)
                                           .success =
                                               m->prev_log_index <= matching};
 
+            watchdog_feed();
             check_request(leader, m);
             if (reply.success &&
                 m->prev_log_index + m->entry_count > matching) {
@@ -325,6 +340,7 @@ static void deliver_among(const char *ids)
     for (int i = 0; i < due.count; i++) {
         const struct message *m = &due.messages[i];
 
+        watchdog_feed();
         if (is_among(m->from, ids) && is_among(m->to, ids)) {
             on_message(&servers[m->to], m);
         }

@@ -9,17 +9,7 @@
 #ifndef TESTS_FIGURE2_HARNESS_H
 #define TESTS_FIGURE2_HARNESS_H
 
-#include "raft/figure2/figure2.h"
-#include "tests/t.h"
-
-/* Fails the test with a sentence that says what should have been true. */
-#define expect(condition, sentence)                  \
-    do {                                             \
-        if (!(condition)) {                          \
-            print_error("Expected: %s\n", sentence); \
-            fail();                                  \
-        }                                            \
-    } while (0)
+#include "tests/unit/figure2/expect.h"
 
 /* What a server has asked of its environment since it booted. */
 struct observed {
@@ -61,8 +51,6 @@ int play_follower(struct server *leader, int id, int matching);
 /* Removes the requests in flight to a server, and returns the last one. The
  * test fails if there is none, or if it has another type. */
 struct message take_request_to(int id, enum message_type type);
-
-bool log_has_terms(const struct server *s, const char *log);
 
 /* The command of an entry that the harness created from a string. */
 int command_of_entry(int index, int term);

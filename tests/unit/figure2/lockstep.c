@@ -8,15 +8,18 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "tests/t.h"
 #include "tests/unit/figure2/core_adapter.h"
+#include "tests/unit/figure2/expect.h"
+#include "tests/unit/figure2/lockstep_report.h"
+#include "tests/unit/figure2/watchdog.h"
 
 enum { HISTORY = 8 };
 
 struct pair {
     struct server figure2;
-    struct server disk; /* of the figure2.c copy */
-    int applied_count;  /* by the figure2.c copy */
+    struct server disk;  /* of the figure2.c copy */
+    int applied_count;   /* by the figure2.c copy */
+    int highest_command; /* that the figure2.c copy has applied */
     struct core_adapter core;
 };
 
@@ -25,6 +28,9 @@ static struct pair *current; /* the server that is handling an event */
 static struct lockstep_outcomes outcomes;
 static struct event history[HISTORY]; /* indexed by step % HISTORY */
 static int run_seed, cluster_size, step;
+static int term_before; /* of the current server, before this step */
+static bool
+    is_checking; /* false: only figure2.c runs, and nothing is checked */
 
 /* The command that was first applied at each index, on any server. */
 static int committed[MAX_LOG + 1];
@@ -32,73 +38,7 @@ static int committed_count;
 
 /* ---- Reporting a failure ------------------------------------------------- */
 
-static const char *role_name(enum role role)
-{
-    static const char *const names[] = {"follower", "candidate", "leader"};
-
-    return role <= LEADER ? names[role] : "invalid";
-}
-
-static void print_received(const struct message *m)
-{
-    print_error("gets from S%d, term %d: ", m->from, m->term);
-    switch (m->type) {
-    case REQUEST_VOTE:
-        print_error("RequestVote, last entry %d (term %d)\n", m->last_log_index,
-                    m->last_log_term);
-        break;
-    case REQUEST_VOTE_REPLY:
-        print_error("vote %s\n", m->vote_granted ? "granted" : "denied");
-        break;
-    case APPEND_ENTRIES:
-        print_error("%d entries after index %d (term %d), commit %d\n",
-                    m->entry_count, m->prev_log_index, m->prev_log_term,
-                    m->leader_commit);
-        break;
-    case APPEND_ENTRIES_REPLY:
-        print_error("%s for %d entries after index %d\n",
-                    m->success ? "success" : "rejection", m->entry_count,
-                    m->prev_log_index);
-        break;
-    }
-}
-
-static void print_event(int number)
-{
-    const struct event *event = &history[number % HISTORY];
-
-    print_error("  %d: S%d ", number, event->id);
-    switch (event->type) {
-    case EVENT_RESTART:
-        print_error("restarts\n");
-        break;
-    case EVENT_ELECTION_TIMEOUT:
-        print_error("has an election timeout\n");
-        break;
-    case EVENT_HEARTBEAT_TIMEOUT:
-        print_error("has a heartbeat timeout\n");
-        break;
-    case EVENT_COMMAND:
-        print_error("gets command %d from a client\n", event->command);
-        break;
-    case EVENT_MESSAGE:
-        print_received(&event->message);
-        break;
-    }
-}
-
-static void print_state(const char *copy, const struct server *s)
-{
-    print_error("  S%d in %-10s %s, term %d, voted_for %d, commit %d, log [",
-                s->id, copy, role_name(s->role), s->current_term, s->voted_for,
-                s->commit_index);
-    for (int i = 1; i <= s->last_index && i <= MAX_LOG; i++) {
-        print_error("%s%d", i > 1 ? " " : "", s->log[i].term);
-    }
-    print_error("]\n");
-}
-
-void lockstep_fail(const char *format, ...)
+void lockstep_fail(const char *rule, const char *format, ...)
 {
     char reason[200];
     va_list arguments;
@@ -106,25 +46,36 @@ void lockstep_fail(const char *format, ...)
     va_start(arguments, format);
     vsnprintf(reason, sizeof(reason), format, arguments);
     va_end(arguments);
-    print_error("Seed %d, step %d: %s\n", run_seed, step, reason);
-    print_error("The last steps:\n");
+    print_error("Seed %d, step %d: %s.", run_seed, step, reason);
+    if (rule != NULL) {
+        print_error(" Likely rule: %s.", rule);
+    }
+    print_error("\nThe last steps:\n");
     for (int i = step < HISTORY ? 1 : step - HISTORY + 1; i <= step; i++) {
-        print_event(i);
+        lockstep_report_event(i, &history[i % HISTORY]);
     }
     print_error("The servers now, with the term of each log entry:\n");
     for (int id = 1; id <= cluster_size; id++) {
-        print_state("figure2.c:", &pairs[id].figure2);
-        if (&pairs[id] == current) {
-            print_state("the core:", &current->core.state);
+        lockstep_report_state("figure2.c:", &pairs[id].figure2);
+        if (is_checking && &pairs[id] == current) {
+            lockstep_report_state("the core:", &current->core.state);
         }
     }
     fail();
 }
 
-static void compare(const char *field, int in_figure2, int in_core)
+/* Returns the rule that most likely explains a difference in this step. */
+static const char *rule_of(enum field field)
+{
+    return lockstep_likely_rule(field, &history[step % HISTORY], term_before,
+                                &current->figure2, &current->core.state);
+}
+
+static void compare(const char *rule, const char *what, int in_figure2,
+                    int in_core)
 {
     if (in_figure2 != in_core) {
-        lockstep_fail("%s is %d in figure2.c, but %d in the core", field,
+        lockstep_fail(rule, "%s is %d in figure2.c, but %d in the core", what,
                       in_figure2, in_core);
     }
 }
@@ -153,14 +104,24 @@ static bool is_saved(void)
            same_entries(&disk->log[1], &s->log[1], disk->last_index);
 }
 
+/* Could delivering this message make the test index out of bounds? */
+static bool is_malformed(const struct message *m)
+{
+    return m->from < 1 || m->from > cluster_size || m->to < 1 ||
+           m->to > cluster_size || m->entry_count < 0 ||
+           m->entry_count > MAX_BATCH;
+}
+
 void transmit(const struct message *m)
 {
     struct outcome *outcome = &outcomes.figure2;
 
-    if (is_reply(m) && !is_saved()) {
-        lockstep_fail("figure2.c replies before it has called persist()");
+    if (is_checking && is_reply(m) && !is_saved()) {
+        lockstep_fail("PS_1",
+                      "figure2.c replies before it has called persist()");
     }
-    if (outcome->sent_count < MAX_SENT) { /* the network loses the rest */
+    /* The network loses the other messages. */
+    if (outcome->sent_count < MAX_SENT && (is_checking || !is_malformed(m))) {
         outcome->sent[outcome->sent_count++] = *m;
     }
 }
@@ -170,7 +131,8 @@ void persist(const struct server *s)
     struct server *disk = &current->disk;
 
     if (s->last_index < 0 || s->last_index > MAX_LOG) {
-        lockstep_fail("figure2.c saves a last_index of %d", s->last_index);
+        lockstep_fail(NULL, "figure2.c saves a last_index of %d",
+                      s->last_index);
     }
     disk->current_term = s->current_term;
     disk->voted_for = s->voted_for;
@@ -180,16 +142,28 @@ void persist(const struct server *s)
 
 void apply(const struct server *s, int index, int command)
 {
-    if (index != current->applied_count + 1 || index > s->last_index) {
-        lockstep_fail("figure2.c applies entry %d after entry %d, of %d", index,
-                      current->applied_count, s->last_index);
+    if (command > current->highest_command) {
+        current->highest_command = command;
+    }
+    if (!is_checking) {
+        return;
+    }
+    if (index > s->last_index) {
+        lockstep_fail(rule_of(FIELD_COMMIT),
+                      "figure2.c applies entry %d, but its log ends at %d",
+                      index, s->last_index);
+    }
+    if (index != current->applied_count + 1) {
+        lockstep_fail("ALL_1", "figure2.c applies entry %d after entry %d",
+                      index, current->applied_count);
     }
     current->applied_count = index;
     if (index > committed_count) {
         committed[++committed_count] = command;
     }
     if (command != committed[index]) {
-        lockstep_fail("State Machine Safety is violated: entry %d was applied "
+        lockstep_fail(rule_of(FIELD_COMMIT),
+                      "State Machine Safety is violated: entry %d was applied "
                       "as command %d before, and as %d now",
                       index, committed[index], command);
     }
@@ -207,32 +181,40 @@ static void compare_states(void)
 {
     const struct server *s = &current->figure2;
     const struct server *core = &current->core.state;
-    char field[32];
+    char what[32];
 
     if (current->core.error != NULL) {
-        lockstep_fail("the core %s", current->core.error);
+        lockstep_fail(NULL, "the core %s", current->core.error);
     }
-    compare("current_term", s->current_term, core->current_term);
+    compare(rule_of(FIELD_TERM), "current_term", s->current_term,
+            core->current_term);
     if (s->role != core->role) {
-        lockstep_fail("role is %s in figure2.c, but %s in the core",
-                      role_name(s->role), role_name(core->role));
+        lockstep_fail(
+            rule_of(FIELD_ROLE), "role is %s in figure2.c, but %s in the core",
+            figure2_role_name(s->role), figure2_role_name(core->role));
     }
-    compare("voted_for", s->voted_for, core->voted_for);
-    compare("last_index", s->last_index, core->last_index);
+    compare(rule_of(FIELD_VOTE), "voted_for", s->voted_for, core->voted_for);
+    compare(rule_of(FIELD_LOG), "last_index", s->last_index, core->last_index);
     for (int i = 1; i <= s->last_index; i++) {
         if (!same_entries(&s->log[i], &core->log[i], 1)) {
-            lockstep_fail("log[%d] differs between figure2.c and the core", i);
+            lockstep_fail(rule_of(FIELD_LOG),
+                          "log[%d] is command %d of term %d in figure2.c, but "
+                          "command %d of term %d in the core",
+                          i, s->log[i].command, s->log[i].term,
+                          core->log[i].command, core->log[i].term);
         }
     }
     for (int id = 1; s->role == LEADER && id <= cluster_size; id++) {
         if (id != s->id && s->match_index[id] != core->match_index[id]) {
-            snprintf(field, sizeof(field), "match_index[%d]", id);
-            compare(field, s->match_index[id], core->match_index[id]);
+            snprintf(what, sizeof(what), "match_index[%d]", id);
+            compare(rule_of(FIELD_MATCH), what, s->match_index[id],
+                    core->match_index[id]);
         }
     }
-    compare("commit_index", s->commit_index, core->commit_index);
-    compare("last_applied", s->last_applied, core->last_applied);
-    compare("the number of applied entries", current->applied_count,
+    compare(rule_of(FIELD_COMMIT), "commit_index", s->commit_index,
+            core->commit_index);
+    compare("ALL_1", "last_applied", s->last_applied, core->last_applied);
+    compare("ALL_1", "the number of applied entries", current->applied_count,
             current->core.applied_count);
 }
 
@@ -287,7 +269,10 @@ static int check_sent(const char *copy, const struct outcome *outcome,
         const char *field = wrong_field(m, &current->figure2);
 
         if (field != NULL) {
-            lockstep_fail("%s sends S%d a message with the wrong %s", copy,
+            lockstep_fail(is_reply(m)               ? "FLW_1"
+                          : m->type == REQUEST_VOTE ? "CND_1"
+                                                    : "LDR_3",
+                          "%s sends S%d a message with the wrong %s", copy,
                           m->to, field);
         }
         if (is_reply(m)) {
@@ -305,41 +290,47 @@ static void compare_replies(const struct message *request)
     const int our_count = check_sent("figure2.c", &outcomes.figure2, &ours);
     const int core_count = check_sent("the core", &outcomes.core, &core);
 
-    compare("the number of replies", our_count, core_count);
+    compare("FLW_1", "the number of replies", our_count, core_count);
     if (ours == NULL || core == NULL) {
         return;
     }
-    compare("the reply's type", (int)ours->type, (int)core->type);
-    compare("the reply's recipient", ours->to, core->to);
+    compare("FLW_1", "the reply's type", (int)ours->type, (int)core->type);
+    compare("FLW_1", "the reply's recipient", ours->to, core->to);
     if (ours->type == REQUEST_VOTE_REPLY) {
-        compare("vote_granted", ours->vote_granted, core->vote_granted);
+        compare(rule_of(FIELD_VOTE), "vote_granted", ours->vote_granted,
+                core->vote_granted);
         return;
     }
-    compare("success", ours->success, core->success);
+    compare(request->term < core->term ? "AE_1" : "AE_2", "success",
+            ours->success, core->success);
     if (request->term == core->term) { /* an old leader needs only the term */
-        compare("the reply's prev_log_index", ours->prev_log_index,
+        compare("FLW_1", "the reply's prev_log_index", ours->prev_log_index,
                 core->prev_log_index);
     }
     if (ours->success) {
-        compare("the reply's entry_count", ours->entry_count,
+        compare("FLW_1", "the reply's entry_count", ours->entry_count,
                 core->entry_count);
     }
 }
 
-static void compare_timers(enum role role_before)
+static void compare_timers(const struct event *event, enum role role_before)
 {
     const enum role role = current->figure2.role;
     const bool stepped_down = role_before != FOLLOWER && role == FOLLOWER;
+    const char *rule =
+        event->type == EVENT_ELECTION_TIMEOUT ? "CND_1" : "FLW_2";
 
     if (role_before == LEADER || role == LEADER) {
         return; /* a leader has no use for its election timer */
     }
     if (outcomes.core.timer_reset && !outcomes.figure2.timer_reset) {
-        lockstep_fail("the core resets the election timer, figure2.c does not");
+        lockstep_fail(rule,
+                      "the core resets the election timer, figure2.c does not");
     }
     if (outcomes.figure2.timer_reset && !outcomes.core.timer_reset &&
         !stepped_down) {
-        lockstep_fail("figure2.c resets the election timer, the core does not");
+        lockstep_fail(rule,
+                      "figure2.c resets the election timer, the core does not");
     }
 }
 
@@ -348,15 +339,41 @@ static void compare_timers(enum role role_before)
 /* Both copies restart from the disk of the figure2.c copy. */
 static void boot(struct pair *pair)
 {
+    const size_t used = (size_t)pair->disk.last_index + 1;
+
+    /* As figure2.h says, a server boots with zeros in its unused slots. */
+    memset(&pair->disk.log[used], 0,
+           sizeof(struct entry) * (MAX_LOG + 1 - used));
     pair->figure2 = pair->disk;
     pair->applied_count = 0;
-    core_adapter_boot(&pair->core, &pair->disk);
+    pair->highest_command = 0;
+    if (is_checking) {
+        core_adapter_boot(&pair->core, &pair->disk);
+    }
+}
+
+/* Deleted entries usually stay in the array, beyond last_index. Code that reads
+ * them is unsafe, but goes wrong only if they happen to match a request. This
+ * function makes them match. It skips the slots that figure2.c has cleared or
+ * never used, because safe code may rely on those. */
+static void disguise_deleted_entries(struct server *s, const struct message *m)
+{
+    for (int i = 0; m->type == APPEND_ENTRIES && i <= m->entry_count; i++) {
+        const int index = m->prev_log_index + i;
+
+        if (index > s->last_index && index <= MAX_LOG &&
+            s->log[index].term > 0) {
+            s->log[index].term =
+                i == 0 ? m->prev_log_term : m->entries[i - 1].term;
+        }
+    }
 }
 
 static void run_figure2(const struct event *event)
 {
     struct server *s = &current->figure2;
 
+    watchdog_feed();
     switch (event->type) {
     case EVENT_RESTART:
         boot(current);
@@ -372,6 +389,9 @@ static void run_figure2(const struct event *event)
             on_client_command(s, event->command);
         break;
     case EVENT_MESSAGE:
+        if (is_checking) {
+            disguise_deleted_entries(s, &event->message);
+        }
         on_message(s, &event->message);
         break;
     }
@@ -390,6 +410,22 @@ static bool ignored_a_success(const struct event *event)
            m->prev_log_index + m->entry_count > before->match_index[m->from] &&
            current->figure2.match_index[m->from] ==
                before->match_index[m->from];
+}
+
+/* Has the figure2.c copy, in rejecting a request, deleted entries from
+ * prev_log_index on? That is safe if the entry there conflicts with the current
+ * leader's. The core deletes them later, when it accepts a request. */
+static bool deleted_a_conflict_early(const struct event *event)
+{
+    const struct message *m = &event->message;
+    const struct server *core = &current->core.state;
+    const int last_index = current->figure2.last_index;
+
+    return event->type == EVENT_MESSAGE && m->type == APPEND_ENTRIES &&
+           m->term == core->current_term &&
+           m->prev_log_index - 1 <= last_index &&
+           last_index < core->last_index &&
+           core->log[m->prev_log_index].term != m->prev_log_term;
 }
 
 /* May the figure2.c copy be waiting for its next heartbeat timeout? */
@@ -417,28 +453,37 @@ const struct lockstep_outcomes *lockstep_step(const struct event *event)
     const enum role role_before = current->figure2.role;
     const int commit_before = current->figure2.commit_index;
 
+    term_before = current->figure2.current_term;
     run_figure2(event);
+    if (!is_checking) {
+        return &outcomes;
+    }
     if (event->type != EVENT_RESTART && !ignored_a_success(event)) {
         core_adapter_handle(&current->core, event, &outcomes.core);
+    }
+    if (deleted_a_conflict_early(event)) {
+        core_adapter_truncate(&current->core, current->figure2.last_index,
+                              event->message.from);
     }
     if (has_deferred_work()) {
         on_heartbeat_timeout(&current->figure2);
     }
     compare_states();
-    compare("the result of on_client_command()",
+    compare("LDR_2", "the result of on_client_command()",
             outcomes.figure2.command_accepted, outcomes.core.command_accepted);
     compare_replies(&event->message);
-    compare_timers(role_before);
+    compare_timers(event, role_before);
     if (!is_saved() && (outcomes.figure2.sent_count > 0 ||
                         current->figure2.commit_index > commit_before)) {
-        lockstep_fail("figure2.c sends or commits, but has not called "
-                      "persist() since its term, vote or log changed");
+        lockstep_fail("PS_1", "figure2.c sends or commits, but has not called "
+                              "persist() since its term, vote or log changed");
     }
     return &outcomes;
 }
 
-void lockstep_start(int seed, int server_count)
+void lockstep_start(int seed, int server_count, bool checks)
 {
+    is_checking = checks;
     run_seed = seed;
     cluster_size = server_count;
     step = 0;
@@ -453,4 +498,9 @@ void lockstep_start(int seed, int server_count)
 const struct server *lockstep_server(int id)
 {
     return &pairs[id].figure2;
+}
+
+int lockstep_highest_applied(int id)
+{
+    return pairs[id].highest_command;
 }

@@ -14,6 +14,8 @@
  *   But the state must be on disk before a reply is sent, and by the end of a
  *   handler that has sent a request or committed an entry.
  * - A leader may ignore a successful reply, as if the network had lost it.
+ * - A follower that rejects a request because of a conflict at prev_log_index
+ *   may delete the conflicting entry, and those after it, at once.
  * - A server that steps down may reset its election timer.
  */
 #ifndef TESTS_FIGURE2_LOCKSTEP_H
@@ -27,8 +29,10 @@ struct lockstep_outcomes {
     struct outcome core;
 };
 
-/* Starts a new cluster with empty disks. The seed is only for messages. */
-void lockstep_start(int seed, int server_count);
+/* Starts a new cluster with empty disks. The seed is only for messages. If
+ * `checks` is false, figure2.c runs without the core, and nothing is compared.
+ */
+void lockstep_start(int seed, int server_count, bool checks);
 
 /* Gives an event to both copies of a server, and fails the test if they differ.
  * The result is valid until the next call. */
@@ -37,9 +41,13 @@ const struct lockstep_outcomes *lockstep_step(const struct event *event);
 /* Returns the state of a server's figure2.c copy. */
 const struct server *lockstep_server(int id);
 
-/* Fails the test. Prints the reason, the seed and step, the last events, and
- * the state of every server. */
-void lockstep_fail(const char *format, ...)
-    __attribute__((format(printf, 1, 2)));
+/* Returns the highest command that a server's figure2.c copy has applied since
+ * it booted, or 0. */
+int lockstep_highest_applied(int id);
+
+/* Fails the test. Prints the seed and step, the reason, the rule that is
+ * probably broken (unless NULL), the last events, and every server's state. */
+void lockstep_fail(const char *rule, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
 
 #endif

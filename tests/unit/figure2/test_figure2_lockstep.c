@@ -26,6 +26,7 @@ enum {
     /* Without faults, a message takes one tick. */
     HEARTBEAT_TICKS = 3,
     ELECTION_TICKS = 15,  /* timeouts are between this and twice this */
+    RETRY_TICKS = 300,    /* how long the client waits before it tries again */
     RECOVERY_TICKS = 3000 /* ample for repairing one entry per heartbeat */
 };
 
@@ -70,14 +71,14 @@ static void restart_election_timer(int id)
         cluster.now + ELECTION_TICKS + random_below(ELECTION_TICKS);
 }
 
-static void start_cluster(int seed, enum senders senders)
+static void start_cluster(int seed, enum senders senders, bool checks)
 {
     static const int sizes[] = {1, 3, 5, 2, 3, 4, 5, 3};
 
     cluster = (struct cluster){.size = sizes[(size_t)seed % T_COUNT(sizes)],
                                .senders = senders,
                                .random_state = (uint64_t)seed};
-    lockstep_start(seed, cluster.size);
+    lockstep_start(seed, cluster.size, checks);
     for (int id = 1; id <= cluster.size; id++) {
         restart_election_timer(id);
     }
@@ -213,63 +214,95 @@ static void tick(int duplicate_percent)
     }
 }
 
-/* Has every server applied the leader's whole log, in the leader's term? */
-static bool all_caught_up_with(const struct server *leader)
+/* Returns the leader with the highest term, or NOBODY. */
+static int find_leader(void)
 {
+    int leader = NOBODY;
+
     for (int id = 1; id <= cluster.size; id++) {
         const struct server *s = lockstep_server(id);
 
-        if (s->current_term != leader->current_term ||
-            s->last_applied != leader->last_index) {
+        if (s->role == LEADER &&
+            (leader == NOBODY ||
+             s->current_term > lockstep_server(leader)->current_term)) {
+            leader = id;
+        }
+    }
+    return leader;
+}
+
+static bool all_have_applied_beyond(int command)
+{
+    for (int id = 1; id <= cluster.size; id++) {
+        if (lockstep_highest_applied(id) <= command) {
             return false;
         }
     }
     return true;
 }
 
-/* Runs until a leader has brought every server up to date, and returns its ID.
- * Figure 2 has no no-op entry, so each new leader is given one command. */
-static int recover(void)
+/* Runs until every server has applied a new command, and returns false if that
+ * never happens. Like a real client, it tries again when the leader changes or
+ * a command takes too long. */
+static bool recovers(void)
 {
+    const int last_old_command = cluster.last_command;
+    int last_leader = NOBODY;
+
     for (int i = 0; i < RECOVERY_TICKS; i++) {
         tick(0);
-        for (int id = 1; id <= cluster.size; id++) {
-            const struct server *s = lockstep_server(id);
-
-            if (s->role != LEADER) {
-                continue;
-            }
-            if (s->log[s->last_index].term != s->current_term) {
-                submit_command(id);
-            } else if (all_caught_up_with(s)) {
-                return id;
-            }
+        if (all_have_applied_beyond(last_old_command)) {
+            return true;
         }
+        const int leader = find_leader();
+
+        if (leader != NOBODY &&
+            (leader != last_leader || i % RETRY_TICKS == 0)) {
+            submit_command(leader);
+        }
+        last_leader = leader;
     }
-    lockstep_fail("after %d heartbeats without faults, no leader has got its "
-                  "whole log applied on every server",
-                  RECOVERY_TICKS / HEARTBEAT_TICKS);
-    return NOBODY;
+    return false;
+}
+
+static void expect_recovery(void)
+{
+    if (!recovers()) {
+        lockstep_fail(
+            NULL, "the cluster stalls: after %d heartbeats without faults, %s",
+            RECOVERY_TICKS / HEARTBEAT_TICKS,
+            find_leader() == NOBODY ? "it has no leader"
+                                    : "some server has applied no new command");
+    }
 }
 
 /* ---- Tests --------------------------------------------------------------- */
 
+/* If the network carries the requests of both copies, one can make up for a
+ * request that the other fails to send. So figure2.c also runs on its own
+ * requests, with faults and then without. */
 TEST(lockstep_state_matches_the_core_after_every_step)
 {
     for (int seed = 1; seed <= seed_count(120); seed++) {
-        start_cluster(seed, BOTH);
+        start_cluster(seed, BOTH, true);
         run_with_faults();
+    }
+    for (int seed = 1; seed <= seed_count(32); seed++) {
+        start_cluster(seed, FIGURE2_ONLY, true);
+        run_with_faults();
+        if (!recovers()) {
+            break; /* the next test reports a stall */
+        }
     }
 }
 
-/* If the network carried the requests of both copies, one could make up for a
- * request that the other fails to send. So each must also recover alone. */
+/* This test checks nothing but progress, so that it fails only for a stall. */
 TEST(liveness_cluster_recovers_when_faults_stop)
 {
     for (int seed = 1; seed <= seed_count(32); seed++) {
-        start_cluster(seed, FIGURE2_ONLY);
+        start_cluster(seed, FIGURE2_ONLY, false);
         run_with_faults();
-        recover();
+        expect_recovery();
     }
 }
 
@@ -277,9 +310,9 @@ TEST(liveness_cluster_recovers_when_faults_stop)
 TEST(ungraded_core_recovers_when_faults_stop)
 {
     for (int seed = 1; seed <= seed_count(32); seed++) {
-        start_cluster(seed, CORE_ONLY);
+        start_cluster(seed, CORE_ONLY, true);
         run_with_faults();
-        recover();
+        expect_recovery();
     }
 }
 
@@ -290,14 +323,15 @@ TEST(ungraded_duplicates_do_not_multiply)
     enum { WRITES = 200, DUPLICATE_PERCENT = 20, LIMIT_PER_FOLLOWER = 30 };
 
     for (int seed = 1; seed <= seed_count(4); seed++) {
-        start_cluster(seed, FIGURE2_ONLY);
-        const int leader = recover();
+        start_cluster(seed, FIGURE2_ONLY, true);
+        expect_recovery();
+        const int leader = find_leader();
 
         for (int i = 0; i < WRITES; i++) {
             submit_command(leader);
             tick(DUPLICATE_PERCENT);
             if (cluster.in_flight > LIMIT_PER_FOLLOWER * (cluster.size - 1)) {
-                lockstep_fail("%d messages are in flight after %d writes",
+                lockstep_fail(NULL, "%d messages are in flight after %d writes",
                               cluster.in_flight, i + 1);
             }
         }

@@ -5,7 +5,8 @@
  * Any reply from a follower that lacks entries causes a request. A new
  * commit_index is announced at once, and a candidate repeats its RequestVote.
  * After a rejection the leader starts again from match_index. A server resets
- * its election timer when it steps down.
+ * its election timer when it steps down. A follower deletes a conflicting entry
+ * as soon as it rejects a request because of it.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -168,8 +169,12 @@ static bool store_entries(struct server *s, const struct message *m)
     const int last = m->prev_log_index + m->entry_count;
     int i = first;
 
-    if (first - 1 > s->last_index ||
-        s->log[first - 1].term != m->prev_log_term) {
+    if (first - 1 > s->last_index) {
+        return false;
+    }
+    if (s->log[first - 1].term != m->prev_log_term) {
+        s->last_index = first - 2;
+        persist(s);
         return false;
     }
     while (i <= last && i <= s->last_index &&

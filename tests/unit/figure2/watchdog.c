@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: MIT
+ *
+ * watchdog.c - see watchdog.h.
+ */
+#include "tests/unit/figure2/watchdog.h"
+
+#include <signal.h>
+#include <stdlib.h>
+#include <sys/time.h>
+
+/* Many short ticks are safer than one long one. If a virtual machine stalls,
+ * the stall may count as CPU time, but it causes only one tick. */
+enum { TICK_US = 10000, MAX_TICKS = 15 };
+
+static volatile sig_atomic_t ticks;
+
+static void on_tick(int signal_number)
+{
+    (void)signal_number;
+    if (++ticks > MAX_TICKS) {
+        raise(SIGKILL);
+    }
+}
+
+void watchdog_feed(void)
+{
+    ticks = 0;
+}
+
+__attribute__((constructor)) static void start_watchdog(void)
+{
+    const struct sigaction action = {.sa_handler = on_tick,
+                                     .sa_flags = SA_RESTART};
+    const struct itimerval timer = {.it_interval.tv_usec = TICK_US,
+                                    .it_value.tv_usec = TICK_US};
+
+    if (getenv("FIGURE2_WATCHDOG") != NULL) {
+        sigaction(SIGPROF, &action, NULL);
+        setitimer(ITIMER_PROF, &timer, NULL);
+    }
+}

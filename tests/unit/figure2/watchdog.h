@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: MIT
+ *
+ * watchdog.h - ends a test in which figure2.c loops forever.
+ *
+ * The watchdog runs only if the environment variable FIGURE2_WATCHDOG is set,
+ * as it is by the grader of lab 0. It counts CPU time, so a busy machine does
+ * not trigger it.
+ */
+#ifndef TESTS_FIGURE2_WATCHDOG_H
+#define TESTS_FIGURE2_WATCHDOG_H
+
+/* Reports that the test is making progress. After about 0.15 seconds of CPU
+ * time without a call, the process is killed by SIGKILL. */
+void watchdog_feed(void);
+
+#endif
