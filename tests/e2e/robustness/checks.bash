@@ -127,13 +127,13 @@ burst_on_narrow_links() {
 crowd_of_watchers() { tell crowd $((RANDOM % 2 ? leader : follower)); }
 
 load_alone() {
-    local usual=$timeouts
-    timeouts=long
+    local usual=("${election_timeouts[@]}")
+    election_timeouts=(1000-1200)
     restart_all
     await_cluster
     tell settle
     without_election burst_on_narrow_links
     without_election crowd_of_watchers
-    timeouts=$usual
+    election_timeouts=("${usual[@]}")
     restart_all
 }

@@ -79,8 +79,9 @@ names() { # FAIL or 0
 # ---- The servers ----------------------------------------------------------------
 
 # A server cannot have both --lab and --secrets, so $mode is "lab" or "secrets".
-# $timeouts is "short", "mixed" (each start picks one at random) or "long".
-mode=lab timeouts=short
+mode=lab
+# Each start picks an election timeout from this list.
+election_timeouts=(100-200 200-400 200-400 800-1600)
 longest_timeout=() # of each server's election timer, in milliseconds
 guest=1            # numbers the guest's token, which is rotated
 
@@ -107,19 +108,17 @@ prepare_servers() {
     publish_faults
 }
 
-# The clock rates differ by less than the 10% that a lease allows.
+# The clock rates differ by less than the 10% that a lease allows. A slow link delays data
+# by less than half an election timeout, so that a leader keeps its lease.
 start() { # server
-    local i=$1 least=200 most=400 flags=(--lab)
-    case $timeouts in
-    mixed) least=$((RANDOM % 2 ? 100 : 800)) most=$((2 * least)) ;;
-    long) least=1000 most=1200 ;;
-    esac
-    longest_timeout[i]=$most
+    local i=$1 flags=(--lab) clock=$((RANDOM % 2 ? 955 : 1045))
+    local range=${election_timeouts[RANDOM % ${#election_timeouts[@]}]}
+    longest_timeout[i]=${range#*-}
     [[ $mode == lab ]] || flags=(--secrets "$work/secrets$i")
-    local clock=$((RANDOM % 2 ? 955 : 1045))
     LD_PRELOAD=$(cd "$B" && pwd)/faults.so FAULTS_SERVER=$i FAULTS_CLOCK=$clock \
+        FAULTS_DELAY_MS=$((${range%-*} * 2 / 5)) \
         "$RAFTD" -id "node$i" -haddr "server$i:${http[i]#*:}" -raddr "${raft[i]}" \
-        --peers "$peers" --election-timeout "$least-$most" --heartbeat 50 \
+        --peers "$peers" --election-timeout "$range" --heartbeat 50 \
         --http-workers 400 --snapshot-log-bytes 8MiB "${flags[@]}" "${directory[i]}" \
         </dev/null 2>>"${log[i]}" 6>&- 7<&- &
     pid[i]=$!

@@ -75,7 +75,7 @@ limit_bandwidth() { # too little for these timeouts, so there may be elections
 fail_name_lookups() { # the followers must also cope with a leader that is new to them
     names FAIL
     moment 1
-    transfer
+    transfer_to "$follower"
     moment 0
     names 0
 }
@@ -106,10 +106,18 @@ slow_disks() { # all of them or one, so that a vote takes longer than most timeo
 
 # ---- Operators ------------------------------------------------------------------
 
-transfer() { # the old leader hears late of the new one
+transfer_to() { # server; the old leader hears late of the new one
     links 'SLOW * (to == leader)'
-    request -XPOST "http://${http[leader]}/cluster/transfer" -d "{\"to\":\"node$follower\"}"
+    request -XPOST "http://${http[leader]}/cluster/transfer" -d "{\"to\":\"node$1\"}"
     links 0
+}
+
+transfer() { # each server in turn
+    for _ in 1 2 3; do
+        transfer_to $((leader % 3 + 1))
+        await_cluster
+        tell settle
+    done
 }
 
 set_members() { # servers

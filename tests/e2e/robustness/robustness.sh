@@ -27,8 +27,7 @@ until=$((SECONDS + ${1:-0}))
 
 SEED=${SEED:-$RANDOM}
 RANDOM=$SEED
-((RANDOM % 2)) || timeouts=mixed
-echo "robustness: SEED=$SEED, $timeouts election timeouts"
+echo "robustness: SEED=$SEED"
 
 # Prints the requests that contradict each other, for each key that the report names.
 explain_history() {

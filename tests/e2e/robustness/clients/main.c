@@ -14,7 +14,7 @@
  *   crowd SERVER          wake_crowd()
  *   prepare-cut SERVER    let_queries_wait(), then await_lock_holder()
  *   cut-off SERVER MS     await_end_of_queries()
- *   settle                await_watchers()
+ *   settle                await_writes(), then await_watchers()
  *   since-stall           print ms_since_bad_stall()
  *   say TEXT              print a line with the time to stderr
  *   violation CHECK TEXT  report a violation that the script has found
@@ -129,6 +129,7 @@ static int64_t run_command(char *line)
         let_queries_wait();
         await_lock_holder(take_server(&line));
     } else if (strcmp(command, "settle") == 0) {
+        await_writes();
         await_watchers();
     } else if (strcmp(command, "since-stall") == 0) {
         return ms_since_bad_stall();

@@ -218,6 +218,15 @@ void start_registers(void)
     }
 }
 
+void await_writes(void)
+{
+    const unsigned goal = written[KEY].count + written[V1].count + 20;
+
+    while (written[KEY].count + written[V1].count < goal) {
+        sleep_ms(PAUSE_MS);
+    }
+}
+
 /* ---- Large values -------------------------------------------------------- */
 
 static void *use_large_values(void *argument)

@@ -17,6 +17,9 @@ void start_registers(void);
 void start_large_values(void);
 void start_idempotent_writes(void);
 
+/* Waits until these clients have written a few more values, so that the next
+ * fault finds them busy. */
+void await_writes(void);
 /* Sends hundreds of writes at the same moment, half to each server. */
 void write_burst(unsigned server, unsigned other_server);
 /* Writes so many values of 1 MiB. */
