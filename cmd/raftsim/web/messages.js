@@ -32,8 +32,8 @@ function messageOf(key, text) {
 function withWrites(message, servers) {
   const [, previous, terms] = /prev=(\d+):\d+ entries=\[(\d+(?:,\d+)?)\]/.exec(message.text) || [];
   const writes = terms?.split(',').map((term, i) => {
-    const [own, , write] = servers[message.from - 1].log[Number(previous) + i] || [];
-    return own === Number(term) && write && abbreviate(readable(write));
+    const [own, mark, write] = servers[message.from - 1].log[Number(previous) + i] || [];
+    return own === Number(term) && (mark === 'n' ? 'no-op' : abbreviate(readable(write)));
   });
   return writes?.every(Boolean) ? {...message, label: writes.join(' ')} : message;
 }
