@@ -17,10 +17,12 @@ COUNTER_TEST(http_operators_keeps_the_sigpipe_handler)
 {
     struct replica_settings settings =
         counter_settings(0, counters.addresses[0]);
+    struct sigaction action = {.sa_handler = on_sigpipe};
 
     settings.http = &http_operators;
     settings.http_address = counters.addresses[1];
-    assert_true(signal(SIGPIPE, on_sigpipe) != SIG_ERR);
+    assert_int_equal(sigaction(SIGPIPE, &action, NULL), 0);
     counter_open(0, &settings);
-    assert_true(signal(SIGPIPE, SIG_DFL) == on_sigpipe);
+    assert_int_equal(sigaction(SIGPIPE, NULL, &action), 0);
+    assert_true(action.sa_handler == on_sigpipe);
 }
