@@ -189,12 +189,22 @@ static void write_why(struct http_request *request, FILE *out,
     }
     if (view->cluster_id != 0 && view->raft.leader_id == RAFT_NO_SERVER) {
         explain_no_leader(report);
-    } else if (!view->ready && view->cluster_id != 0) {
+    } else if (!view->ready && view->cluster_id != 0 &&
+               !view->directory_is_gone) {
         add_reason(report, ALL_1,
                    "this server knows that entries are committed up to %llu, "
                    "but has applied them only up to %llu",
                    (unsigned long long)view->raft.commit_index,
                    (unsigned long long)view->raft.last_applied);
+    }
+    if (view->damage_reason[0] != 0 &&
+        strcmp(view->damage_reason, view->not_ready_reason) != 0) {
+        add_reason(report, no_rule, "%s", view->damage_reason);
+    }
+    if (view->raft.awaits_refill) {
+        add_reason(report, VF_1,
+                   "this server has lost entries, so it votes only for a "
+                   "candidate whose log is from a later term than the loss");
     }
     if (view->disk_full_reason[0] != 0) {
         add_reason(report, no_rule, "writes that add data are refused: %s",
@@ -248,7 +258,8 @@ int cluster_why_get(struct http_request *request)
             "index must be the number of an entry, such as 12");
     }
     cluster_copy_view(request, &view);
-    if (view.ready && view.raft.role != RAFT_LEADER) {
+    if (view.ready && view.raft.role != RAFT_LEADER &&
+        view.damage_reason[0] == 0) {
         const int status =
             forward_try_leader(request, view.leader_http, LEADER_WITHIN_MS);
 

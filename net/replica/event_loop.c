@@ -245,6 +245,7 @@ static void step_node(struct server *server)
     reads_start(server, accepts);
     server_check_step(server, raft_node_apply_more(server->node));
     disk_space_poll(server);
+    disk_damage_poll(server);
     snapshots_poll(server);
     forwarded_changes_poll(server);
     changes_poll(server);

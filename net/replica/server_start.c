@@ -23,7 +23,7 @@ enum {
 
 int server_open_directory(struct server *server)
 {
-    const struct storage_settings settings = {0};
+    const struct storage_settings settings = {.keeps_witness = true};
     struct storage_error error;
 
     server->storage = storage_open(

@@ -18,6 +18,7 @@ enum { STATUS_DOWN_REASON_BYTES = 96 };
  * decrease, even if the server switches to another cluster. */
 struct server_metrics {
     uint64_t leader_changes;
+    uint64_t damaged_files; /* how often a file was found damaged */
     /* For each rule of the Raft algorithm (enum raft_rule), the number of times
      * that this server has applied it. */
     uint64_t rules[RAFT_RULE_COUNT];
@@ -103,6 +104,9 @@ struct server_status {
     const char *disk_warning;
     /* Why writes that add data are being rejected; "" if they are accepted. */
     char disk_full_reason[STATUS_REASON_BYTES];
+    /* Describes disk damage that is not repaired yet; "" if there is none. */
+    char damage_reason[STATUS_REASON_BYTES];
+    bool directory_is_gone; /* true if the data directory has been deleted */
     /* True if peer connections can use TLS; GET /cluster shows which ones
      * do. */
     bool tls_enabled;

@@ -177,5 +177,5 @@ int server_start_node(struct server *server)
     if (raft_node_config(server->node)->member_count == 0) {
         join_dial(server);
     }
-    return 0;
+    return disk_damage_start(server);
 }

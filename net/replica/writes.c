@@ -42,7 +42,8 @@ static bool admit(struct server *server, struct request *request,
         results_add(server, request, REQUEST_BUSY, NULL);
         return false;
     }
-    return !disk_space_reject_write(server, request) &&
+    return !disk_damage_reject_write(server, request) &&
+           !disk_space_reject_write(server, request) &&
            (server->hooks.admit_write == NULL ||
             server->hooks.admit_write(server->hooks.self, request, now_ns));
 }

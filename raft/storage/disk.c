@@ -17,6 +17,13 @@
 
 #include "raft/storage/internal.h"
 
+static void locate(struct storage_error *error, const char *name,
+                   uint64_t offset)
+{
+    (void)snprintf(error->file, sizeof(error->file), "%s", name);
+    error->offset = offset;
+}
+
 int fail_io(struct storage_error *error, const struct disk *d, const char *name,
             const char *what, int errno_value)
 {
@@ -27,6 +34,7 @@ int fail_io(struct storage_error *error, const struct disk *d, const char *name,
     }
     error->problem = STORAGE_EIO;
     error->errno_value = errno_value;
+    locate(error, "", 0);
     (void)snprintf(error->text, sizeof(error->text), "%.300s%s%s: %s: %s",
                    d->path, name[0] == '\0' ? "" : "/", name, what, reason);
     return -1;
@@ -37,6 +45,7 @@ int fail_corrupt(struct storage_error *error, const struct disk *d,
 {
     error->problem = STORAGE_ECORRUPT;
     error->errno_value = 0;
+    locate(error, name, offset);
     (void)snprintf(error->text, sizeof(error->text),
                    "%.300s%s%s at offset %" PRIu64 ": %s", d->path,
                    name[0] == '\0' ? "" : "/", name, offset, what);
@@ -111,7 +120,9 @@ int disk_read(const struct disk *d, const struct disk_file *file, void *bytes,
             continue;
         }
         if (got <= 0) {
-            return fail_io(error, d, file->name, "read", got < 0 ? errno : EIO);
+            (void)fail_io(error, d, file->name, "read", got < 0 ? errno : EIO);
+            locate(error, file->name, offset);
+            return -1;
         }
         to += got;
         count -= (size_t)got;
@@ -227,8 +238,8 @@ static bool is_out_of_descriptors(int errno_value)
 
 /* Opens a spare file descriptor, which can be closed to make room if the
  * process runs out of descriptors. Any file would do; this function opens the
- * file named "lock" because it always exists. Opening that file does not take a
- * lock. */
+ * file named "lock", which does not take a lock. If someone has deleted that
+ * file, we do without a spare until it is restored (repair.c). */
 int disk_keep_spare(struct disk *d, struct storage_error *error)
 {
     struct disk_file file;
@@ -237,7 +248,10 @@ int disk_keep_spare(struct disk *d, struct storage_error *error)
         return 0;
     }
     if (disk_open(d, "lock", O_RDWR, &file, error) != 0) {
-        return is_out_of_descriptors(error->errno_value) ? 0 : -1;
+        return is_out_of_descriptors(error->errno_value) ||
+                       error->errno_value == ENOENT
+                   ? 0
+                   : -1;
     }
     d->spare = file.handle;
     return 0;

@@ -61,6 +61,9 @@ struct file_ops {
      * Stops at the first nonzero result and returns it; otherwise returns 0. */
     int (*list)(void *self, int directory,
                 int (*each)(void *context, const char *name), void *context);
+    /* Asks the system to drop the first byte_count bytes of the file (all if 0)
+     * from its cache, so that the next read reaches the disk. May be NULL. */
+    void (*drop_cache)(void *self, int file, off_t byte_count);
 };
 
 /* The file operations implemented with real system calls. */

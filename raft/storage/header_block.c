@@ -31,13 +31,9 @@ enum { VERSION_AT = 8, CRC_AT = BLOCK_CHECKSUM };
  * bytes. We can read that version and the version before it. */
 static uint32_t newest_version(const char magic[8])
 {
-    /* Log files and the "identity" file have format versions 1 and 2. Snapshots
-     * and the "term" file have only version 1. docs/storage.md describes the
-     * formats. */
-    return memcmp(magic, segment_magic, 8) == 0 ||
-                   memcmp(magic, identity_magic, 8) == 0
-               ? 2
-               : 1;
+    /* Snapshots have only format version 1. The other files have versions 1 and
+     * 2. docs/storage.md describes the formats. */
+    return memcmp(magic, snapshot_magic, 8) == 0 ? 1 : 2;
 }
 
 static uint32_t block_crc(const uint8_t block[BLOCK_BYTES])

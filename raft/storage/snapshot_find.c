@@ -24,9 +24,7 @@ void snapshot_name(char name[NAME_BYTES], raft_index last_index)
     (void)snprintf(name, NAME_BYTES, "%s%016" PRIx64, prefix, last_index);
 }
 
-/* Returns the last included index in a snapshot's file name, or 0 if the file
- * is not a snapshot. */
-static raft_index index_of_name(const char *name)
+raft_index snapshot_index_of_name(const char *name)
 {
     raft_index index = 0;
 
@@ -56,7 +54,7 @@ struct search {
 static int note_snapshot(void *context, const char *name)
 {
     struct search *search = context;
-    const raft_index index = index_of_name(name);
+    const raft_index index = snapshot_index_of_name(name);
 
     if (index < search->below && index > search->found) {
         search->found = index;

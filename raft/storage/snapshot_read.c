@@ -14,6 +14,8 @@ struct snapshot_file_reader {
     /* True if the file belongs to the caller, so closing the reader leaves it
      * open. */
     bool is_borrowed;
+    /* The storage, if the file is its "lock" file; otherwise NULL. */
+    struct storage *lock_of;
     struct snapshot_header header;
     struct raft_snapshot metadata;
 };
@@ -37,6 +39,22 @@ raft_index snapshot_newest(struct storage *s)
     return index;
 }
 
+/* Returns true, and borrows the "lock" file, if the newest snapshot is kept
+ * there because the directory is gone (snapshot_write.c). */
+static bool borrow_lock_file(struct storage *s,
+                             struct snapshot_file_reader *reader)
+{
+    (void)pthread_mutex_lock(&s->mutex);
+    if (s->snapshot_is_in_lock) {
+        s->lock_reader_count++;
+        reader->lock_of = s;
+        reader->file = s->lock;
+        reader->is_borrowed = true;
+    }
+    (void)pthread_mutex_unlock(&s->mutex);
+    return reader->is_borrowed;
+}
+
 /* Opens the newest snapshot and reads its header. Returns 1 on success, -1 on
  * error, or 0 if a newer snapshot has just replaced the file and the caller
  * should retry. */
@@ -50,16 +68,15 @@ static int open_newest(struct storage *s, struct snapshot_file_reader *reader,
     if (index == 0) {
         return fail_io(error, &reader->disk, "snapshot", "open", ENOENT);
     }
-    if (disk_open(&reader->disk, name, O_RDWR, &reader->file, error) != 0) {
+    if (!borrow_lock_file(s, reader) &&
+        disk_open(&reader->disk, name, O_RDWR, &reader->file, error) != 0) {
         return error->errno_value == ENOENT && snapshot_newest(s) != index ? 0
                                                                            : -1;
     }
-    if (snapshot_header_read(&reader->disk, &reader->file, &reader->header,
-                             &reader->metadata, error) != 0) {
-        disk_close(&reader->disk, &reader->file);
-        return -1;
-    }
-    return 1;
+    return snapshot_header_read(&reader->disk, &reader->file, &reader->header,
+                                &reader->metadata, error) == 0
+               ? 1
+               : -1;
 }
 
 struct snapshot_file_reader *snapshot_file_open(struct storage *s,
@@ -73,11 +90,12 @@ struct snapshot_file_reader *snapshot_file_open(struct storage *s,
         return NULL;
     }
     reader->disk = snapshot_disk(s);
+    reader->file.handle = -1;
     while (result == 0) {
         result = open_newest(s, reader, error);
     }
     if (result < 0) {
-        free(reader);
+        snapshot_file_close(reader);
         return NULL;
     }
     return reader;
@@ -164,6 +182,11 @@ void snapshot_file_close(struct snapshot_file_reader *reader)
 {
     if (reader == NULL) {
         return;
+    }
+    if (reader->lock_of != NULL) {
+        (void)pthread_mutex_lock(&reader->lock_of->mutex);
+        reader->lock_of->lock_reader_count--;
+        (void)pthread_mutex_unlock(&reader->lock_of->mutex);
     }
     if (!reader->is_borrowed) {
         disk_close(&reader->disk, &reader->file);

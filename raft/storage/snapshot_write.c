@@ -49,6 +49,44 @@ static void release_temporary_name(struct storage *s, bool is_received)
     (void)pthread_mutex_unlock(&s->mutex);
 }
 
+/* No file can be created in a deleted directory, but the server must still be
+ * able to serve backups. So the snapshot goes into the deleted "lock" file,
+ * which exists for as long as it is open. */
+static int borrow_lock_file(struct snapshot_file_writer *w,
+                            struct storage_error *error)
+{
+    struct storage *s = w->s;
+
+    (void)pthread_mutex_lock(&s->mutex);
+    const bool is_being_read = s->lock_reader_count > 0;
+
+    s->snapshot_is_in_lock = is_being_read;
+    (void)pthread_mutex_unlock(&s->mutex);
+    if (is_being_read) {
+        return fail_io(error, &w->disk, "",
+                       "the previous snapshot is still being read", EBUSY);
+    }
+    w->file = s->lock;
+    w->is_in_lock = true;
+    return disk_truncate(&w->disk, &w->file, 0, error);
+}
+
+static int create_file(struct snapshot_file_writer *w,
+                       struct storage_error *error)
+{
+    return atomic_load(&w->s->is_gone) && !w->is_received
+               ? borrow_lock_file(w, error)
+               : disk_create(&w->disk, temporary_name(w), &w->file, error);
+}
+
+static void close_file(struct snapshot_file_writer *w)
+{
+    if (w->is_in_lock) {
+        w->file.handle = -1;
+    }
+    disk_close(&w->disk, &w->file);
+}
+
 static struct snapshot_file_writer *
 snapshot_writer_create(struct storage *s, const struct raft_snapshot *metadata,
                        bool is_received, struct storage_error *error)
@@ -70,7 +108,7 @@ snapshot_writer_create(struct storage *s, const struct raft_snapshot *metadata,
         free(w);
         return NULL;
     }
-    if (disk_create(&w->disk, temporary_name(w), &w->file, error) != 0) {
+    if (create_file(w, error) != 0) {
         release_temporary_name(s, is_received);
         free(w);
         return NULL;
@@ -155,7 +193,7 @@ static void remove_file(struct snapshot_file_writer *w)
 {
     struct storage_error ignored;
 
-    disk_close(&w->disk, &w->file);
+    close_file(w);
     (void)disk_unlink(&w->disk, temporary_name(w), &ignored);
 }
 
@@ -245,23 +283,32 @@ static int publish(struct snapshot_file_writer *w, struct storage_error *error)
     char name[NAME_BYTES];
 
     if (index < newest || (index == newest && !w->is_rewritten)) {
-        disk_close(&w->disk, &w->file);
+        close_file(w);
         return disk_unlink(&w->disk, temporary_name(w), error);
     }
     snapshot_name(name, index);
-    if (disk_publish(&w->disk, &w->file, name, error) != 0) {
+    if (!w->is_in_lock && disk_publish(&w->disk, &w->file, name, error) != 0) {
         return -1;
     }
-    disk_close(&w->disk, &w->file);
+    close_file(w);
     atomic_store(&s->hit_quota, false);
     (void)pthread_mutex_lock(&s->mutex);
     s->snapshot_index = index > s->snapshot_index ? index : s->snapshot_index;
+    s->snapshot_is_in_lock = w->is_in_lock;
+    s->damage.snapshot_index = 0;
+    const bool helps_repair = s->is_compacting_damage;
+
     /* We have just written a whole snapshot successfully, so forget any earlier
      * disk quota error. If we are still over quota, the next
      * storage_measure_space() will notice. */
     s->stats.is_over_quota = false;
     (void)pthread_mutex_unlock(&s->mutex);
-    snapshots_remove_before(&w->disk, snapshot_newest(s));
+    if (!w->is_in_lock) {
+        snapshots_remove_before(&w->disk, snapshot_newest(s));
+    }
+    if (helps_repair) {
+        repair_request(s);
+    }
     return 0;
 }
 

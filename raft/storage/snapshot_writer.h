@@ -11,6 +11,7 @@ struct snapshot_file_writer {
     struct storage *s;
     struct disk disk;
     struct disk_file file;
+    bool is_in_lock; /* true if `file` is the borrowed "lock" file */
     bool is_received;
     /* True once a received file has been verified against the leader's
      * metadata. */

@@ -94,7 +94,8 @@ static int note_segment(void *context, const char *name)
 static int tidy(struct storage *s, struct storage_error *error)
 {
     struct disk *d = &s->disk;
-    static const char *const names[] = {"identity.new", "term.new", "log.new",
+    static const char *const names[] = {"identity.new", "term.new",
+                                        "witness.new",  "log.new",
                                         "snapshot.new", "snapshot.received"};
 
     for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
@@ -135,14 +136,19 @@ static struct storage *create(const char *directory, const struct file_ops *ops,
     s->disk.waiter = s;
     s->writer_stops = true;
     s->lock.handle = -1;
+    s->new_lock.handle = -1;
+    s->witness.file.handle = -1;
     s->segment.file.handle = -1;
     s->segment_bytes = settings == NULL || settings->segment_bytes == 0
                            ? SEGMENT_BYTES_DEFAULT
                            : settings->segment_bytes;
     s->is_rescue = settings != NULL && settings->is_rescue;
+    s->reads_set_aside = settings != NULL && settings->reads_set_aside;
+    s->witness.is_wanted = settings != NULL && settings->keeps_witness;
     /* Initializing a mutex or condition variable with default attributes is
      * assumed not to fail. */
     (void)pthread_mutex_init(&s->mutex, NULL);
+    (void)pthread_mutex_init(&s->small_files_mutex, NULL);
     (void)pthread_cond_init(&s->work, NULL);
     return s;
 }
@@ -165,7 +171,7 @@ struct storage *storage_open(const char *directory, const struct file_ops *ops,
         return NULL;
     }
     if (open_and_lock(s, error) != 0 || tidy(s, error) != 0 ||
-        identity_open(s, error) != 0) {
+        witness_load(s, error) != 0 || identity_open(s, error) != 0) {
         storage_close(s);
         return NULL;
     }
@@ -182,10 +188,20 @@ void storage_close_wal(struct storage *s)
     struct storage_error ignored;
 
     wal_writer_stop(s);
-    if (s->is_loaded && !s->has_failed && s->segment.file.handle >= 0) {
+    if (s->is_loaded && !s->has_failed && !atomic_load(&s->is_gone) &&
+        s->segment.file.handle >= 0) {
         (void)term_record_wal_end(s, &ignored);
     }
+    witness_close(s);
     disk_close(&s->disk, &s->segment.file);
+}
+
+static void release_lock(const struct disk *d, struct disk_file *lock)
+{
+    if (lock->handle >= 0 && d->ops->unlock != NULL) {
+        d->ops->unlock(d->ops->self, lock->handle);
+    }
+    disk_close(d, lock);
 }
 
 void storage_close(struct storage *s)
@@ -194,10 +210,8 @@ void storage_close(struct storage *s)
         return;
     }
     storage_close_wal(s);
-    if (s->lock.handle >= 0 && s->disk.ops->unlock != NULL) {
-        s->disk.ops->unlock(s->disk.ops->self, s->lock.handle);
-    }
-    disk_close(&s->disk, &s->lock);
+    release_lock(&s->disk, &s->lock);
+    release_lock(&s->disk, &s->new_lock);
     disk_release_spare(&s->disk);
     disk_release_spare(&s->finalize_disk);
     if (s->disk.directory >= 0) {
@@ -209,6 +223,7 @@ void storage_close(struct storage *s)
     wal_queue_free(&s->batch);
     (void)pthread_cond_destroy(&s->work);
     (void)pthread_mutex_destroy(&s->mutex);
+    (void)pthread_mutex_destroy(&s->small_files_mutex);
     free(s->path);
     free(s);
 }
@@ -238,26 +253,28 @@ int storage_check(struct storage *s, struct storage_error *error)
 static int load(struct storage *s, struct raft_start *start,
                 struct storage_error *error)
 {
-    int found = term_read(s, error);
+    const struct loaded_wal *log = &s->loaded;
 
-    if (found == 0) {
-        found = fail_corrupt(
-            error, &s->disk, "term", 0,
-            "the file that holds the current term and vote is missing");
-    }
-    if (found < 0 && rescue_skip(s, error) != 0) {
+    if (term_load(s, error) != 0) {
         return -1;
     }
-    /* Load the snapshot's metadata and the log. Then record on disk that the
-     * whole log is fsynced. If its last entry is damaged later, the next
-     * startup will then report corruption, instead of discarding the entry as
-     * an unfinished write. */
-    if (snapshots_find(s, error) != 0 || wal_load(s, error) != 0 ||
-        term_record_wal_end(s, error) != 0) {
+    if (snapshots_find(s, error) != 0 || wal_load(s, error) != 0) {
+        if (set_aside_log(s, error) != 0) {
+            return -1;
+        }
+    } else if (s->damage.count > 0 && !s->is_rescue) {
+        damage_write_report(s);
+    }
+    if (term_save_loaded(s, error) != 0) {
         return -1;
+    }
+    set_aside_note_term(s, s->snapshot.last_term);
+    if (log->count > 0) {
+        set_aside_note_term(s, log->entries[log->count - 1].term);
     }
     start->current_term = s->current_term;
     start->voted_for = s->voted_for;
+    start->vote_floor = s->vote_floor;
     return snapshots_clean_up(s, error);
 }
 
@@ -277,6 +294,7 @@ static void note_loaded(struct storage *s)
     s->stats.log_bytes = s->closed.byte_count + s->segment.zeroed;
     s->stats.loaded_bytes = s->closed.byte_count + s->segment.end;
     s->stats.syncs = s->disk.syncs;
+    durable_state_publish(s);
     s->is_loaded = true;
     (void)pthread_mutex_unlock(&s->mutex);
 }

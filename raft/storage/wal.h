@@ -177,6 +177,11 @@ bool wal_compact_one(struct storage *s);
  * startup. */
 int wal_remove_other_segments(struct storage *s, uint32_t first, uint32_t last,
                               struct storage_error *error);
+/* Reads and validates a segment's header. Returns 1 on success, 0 if the
+ * segment does not exist, or -1 on error. */
+int segment_header_read(const struct disk *d, uint32_t number,
+                        struct segment_header *header,
+                        struct storage_error *error);
 /* Finds the oldest log file that must be loaded, and stores its number in
  * *number. Stores 0 if there is no log.
  *

@@ -65,23 +65,30 @@ static int write_hard_state(struct storage *s, struct cursor *cursor,
     return 0;
 }
 
-/* Writes and fsyncs the records that are ready for the current WAL segment, and
- * then starts a new segment. */
-static int next_segment(struct storage *s, struct cursor *cursor, bool is_reset,
-                        struct storage_error *error)
+int wal_start_segment(struct storage *s, bool is_reset,
+                      struct storage_error *error)
 {
     const struct segment_header next = {.number = s->segment.number + 1,
                                         .first_index = s->next_index,
                                         .is_reset = is_reset};
 
-    if (write_run(s, cursor, error) != 0 ||
-        closed_segments_add(&s->closed, s->segment.number, s->next_index - 1,
+    if (closed_segments_add(&s->closed, s->segment.number, s->next_index - 1,
                             s->segment.zeroed, error) != 0) {
         return -1;
     }
     s->last_segment = next.number;
     return segment_create(&s->disk, &s->segment, &next, s->segment_bytes,
                           error);
+}
+
+/* Writes and fsyncs the records that are ready for the current WAL segment, and
+ * then starts a new segment. */
+static int next_segment(struct storage *s, struct cursor *cursor, bool is_reset,
+                        struct storage_error *error)
+{
+    return write_run(s, cursor, error) != 0
+               ? -1
+               : wal_start_segment(s, is_reset, error);
 }
 
 /* Discards the whole log, by creating a new segment whose header marks all
@@ -128,6 +135,7 @@ static int write_record(struct storage *s, struct cursor *cursor,
     if (record->type == RECORD_HARD_STATE) {
         return write_hard_state(s, cursor, record, error);
     }
+    set_aside_note_term(s, record->term);
     return record->type == RECORD_RESET
                ? write_reset(s, cursor, record, error)
                : write_log_record(s, cursor, record, error);
@@ -149,7 +157,23 @@ static int write_all(struct storage *s, struct cursor *cursor,
             return -1;
         }
     }
-    return write_run(s, cursor, error);
+    /* The witness must know of the records before they are acknowledged. */
+    return write_run(s, cursor, error) != 0 ? -1 : witness_write(s, error);
+}
+
+void durable_state_publish(struct storage *s)
+{
+    struct durable_state *durable = &s->durable;
+    const uint32_t oldest =
+        s->closed.count > 0 ? s->closed.at[0].number : s->segment.number;
+
+    if (durable->first_segment < oldest) {
+        durable->first_segment = oldest;
+    }
+    durable->current_term = s->current_term;
+    durable->last_segment = s->segment.number;
+    durable->end = s->segment.synced;
+    durable->has_witness = s->witness.file.handle >= 0;
 }
 
 int storage_failed(struct storage *s, const struct storage_error *error)
@@ -200,8 +224,11 @@ int wal_batch_write(struct storage *s, raft_write_seq *done,
     }
     struct cursor cursor = {.bytes = s->batch.bytes,
                             .byte_count = s->batch.byte_count};
+    if (atomic_load(&s->is_gone)) {
+        return 0; /* drop the batch, and never report it as done */
+    }
     if (write_all(s, &cursor, error) != 0) {
-        return storage_failed(s, error);
+        return damage_write_failed(s, error);
     }
     (void)pthread_mutex_lock(&s->mutex);
     s->done = s->batch.last_seq;
@@ -211,6 +238,7 @@ int wal_batch_write(struct storage *s, raft_write_seq *done,
     s->stats.records += s->batch.record_count;
     s->stats.bytes_written += cursor.byte_count;
     s->stats.log_bytes = s->closed.byte_count + s->segment.zeroed;
+    durable_state_publish(s);
     *done = s->done;
     (void)pthread_mutex_unlock(&s->mutex);
     return 0;
@@ -224,6 +252,10 @@ int storage_write_queued(struct storage *s, raft_write_seq *done,
         return fail_io(error, &s->disk, "", "write", EBUSY);
     }
     if (wal_batch_write(s, done, error) != 0) {
+        return -1;
+    }
+    repair_retry(s);
+    if (repair_if_wanted(s, error) != 0) {
         return -1;
     }
     while (wal_compact_one(s)) {

@@ -69,9 +69,17 @@ bool wal_compact_one(struct storage *s)
     struct storage_error ignored;
     char name[NAME_BYTES];
 
-    if (!has_unneeded(s)) {
+    /* Once the directory counts as gone, snapshots are no longer durable. Keep
+     * whatever may be left of the log. */
+    if (!has_unneeded(s) || atomic_load(&s->is_gone)) {
         return false;
     }
+    /* Tell scrub.c first, or it would take the deletion for damage. */
+    (void)pthread_mutex_lock(&s->mutex);
+    if (s->durable.first_segment <= list->at[0].number) {
+        s->durable.first_segment = list->at[0].number + 1;
+    }
+    (void)pthread_mutex_unlock(&s->mutex);
     segment_name(name, list->at[0].number);
     if (disk_unlink(&s->disk, name, &ignored) != 0) {
         /* A failed deletion is harmless, because the next call tries again. */
@@ -136,13 +144,10 @@ int wal_remove_other_segments(struct storage *s, uint32_t first, uint32_t last,
     }
 }
 
-/* Reads and validates a segment's header. Returns 1 on success, 0 if the
- * segment does not exist, or -1 on error. */
-static int read_header(struct storage *s, uint32_t number,
-                       struct segment_header *header,
-                       struct storage_error *error)
+int segment_header_read(const struct disk *d, uint32_t number,
+                        struct segment_header *header,
+                        struct storage_error *error)
 {
-    const struct disk *d = &s->disk;
     struct disk_file file;
     uint8_t block[BLOCK_BYTES];
     char name[NAME_BYTES];
@@ -228,7 +233,7 @@ int wal_find_first_segment(struct storage *s, uint32_t *number,
          at--) {
         struct segment_header older;
 
-        found = read_header(s, at, &older, error);
+        found = segment_header_read(&s->disk, at, &older, error);
         if (found < 0) {
             *number = at;
             return -1;
@@ -258,7 +263,7 @@ static bool can_begin_at(struct storage *s, uint32_t number)
     struct storage_error ignored;
 
     return number <= s->last_segment &&
-           read_header(s, number, &header, &ignored) == 1 &&
+           segment_header_read(&s->disk, number, &header, &ignored) == 1 &&
            header.first_index <= s->snapshot.last_index + 1;
 }
 

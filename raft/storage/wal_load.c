@@ -233,6 +233,7 @@ static int replay(struct storage *s, struct segment_reader *reader,
         const char *reason = record_problem(&s->loaded, &record, reader->at);
 
         if (reason != NULL) {
+            s->has_unknown_record = true;
             return fail_corrupt(error, &s->disk, reader->file.name, reader->at,
                                 reason);
         }

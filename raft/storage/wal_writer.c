@@ -4,7 +4,8 @@
  * (wal_batch.c).
  *
  * When the queue is empty, the thread deletes obsolete segments one at a time,
- * preallocates space in the active segment (wal_segment.c), and then sleeps. */
+ * preallocates space in the active segment (wal_segment.c), and then sleeps.
+ * Between batches, it also repairs damaged files (repair.c). */
 #include <errno.h>
 #include <signal.h>
 
@@ -79,7 +80,7 @@ static void *write_until_stopped(void *self)
     raft_write_seq done = s->done;
     bool is_full = false;
 
-    for (;;) {
+    while (repair_if_wanted(s, &error) == 0) {
         if (wal_compact_one(s) && is_idle(s)) {
             continue;
         }
@@ -97,6 +98,7 @@ static void *write_until_stopped(void *self)
         }
         if (work == WORK_OTHER) {
             storage_measure_space(s);
+            repair_retry(s);
             continue;
         }
         if (wal_batch_write(s, &done, &error) != 0) {

@@ -64,6 +64,7 @@ static int discard_old_cluster(struct server *server, uint64_t into)
         server, REQUEST_FAILED,
         "this server joins another cluster: your snapshot request was "
         "cancelled, because the server is discarding its state");
+    disk_damage_stop(server);
     snapshots_close(server);
     server->snapshots = (struct snapshots){0};
     raft_node_destroy(server->node);

@@ -6,7 +6,10 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <stdio.h>
 #include <string.h>
+
+#include "raft/storage/storage.h"
 
 static const struct file_ops *real_of(const void *self)
 {
@@ -61,18 +64,47 @@ static int dry_mode(void *self, int file)
     return real_of(self)->mode(real_of(self)->self, file);
 }
 
+struct listing {
+    int (*each)(void *context, const char *name);
+    void *context;
+};
+
+static int list_set_aside(void *context, const char *name)
+{
+    const struct listing *listing = context;
+    const size_t length = strlen(STORAGE_DAMAGED_PREFIX);
+
+    return strncmp(name, STORAGE_DAMAGED_PREFIX, length) == 0
+               ? listing->each(listing->context, name + length)
+               : 0;
+}
+
 static int dry_list(void *self, int directory,
                     int (*each)(void *context, const char *name), void *context)
 {
-    return real_of(self)->list(real_of(self)->self, directory, each, context);
+    const struct dry_run_files *dry_run = self;
+    const struct file_ops *const real = dry_run->real;
+    struct listing listing = {each, context};
+
+    return dry_run->shows_set_aside
+               ? real->list(real->self, directory, list_set_aside, &listing)
+               : real->list(real->self, directory, each, context);
 }
 
 /* Replaces open() in a dry run. Opens files read-only, and never creates
  * one. */
 static int dry_open(void *self, int directory, const char *name, int flags)
 {
-    const struct file_ops *const real = real_of(self);
+    const struct dry_run_files *dry_run = self;
+    const struct file_ops *const real = dry_run->real;
     const bool is_new = (flags & O_EXCL) != 0;
+    char set_aside[64];
+
+    if (dry_run->shows_set_aside && storage_is_data_file(name)) {
+        snprintf(set_aside, sizeof set_aside, STORAGE_DAMAGED_PREFIX "%s",
+                 name);
+        name = set_aside;
+    }
     /* If asked to create a file, open the existing file named "lock" instead.
      * The caller needs some descriptor to write to, and all writes are
      * discarded anyway. */

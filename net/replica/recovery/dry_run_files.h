@@ -19,6 +19,9 @@ struct dry_run_files {
      * cluster ids) during the dry run. It does so only if the data directory
      * has none. */
     bool wrote_identity;
+    /* If true, the files that a server set aside as damaged appear under their
+     * old names, and the current log and snapshots are hidden. */
+    bool shows_set_aside;
 };
 
 /* Returns file operations that never change anything on disk. They pass reads

@@ -16,6 +16,9 @@ struct recovered_state {
     /* A description of the corrupt data that was skipped while loading the
      * directory; "" if there was none. */
     char left_out[1024];
+    /* True if the log and snapshot described here are those that the server set
+     * aside as damaged, which hold more than its current ones. */
+    bool is_set_aside;
     raft_term current_term;
     /* The index of the first log entry, or last_index + 1 if the log is
      * empty. */

@@ -18,8 +18,6 @@
 #include "net/replica/server.h"
 #include "raft/base/numbers.h"
 
-static const struct storage_settings skip_corrupt_data = {.is_rescue = true};
-
 /* The data directory of a server that survived the loss of its cluster, opened
  * in order to recover the data. */
 struct survivor {
@@ -158,26 +156,83 @@ static int examine(struct survivor *survivor, bool was_empty,
     return machine != NULL ? replay(survivor, machine) : 0;
 }
 
-int recovery_examine(const struct recovery_directory *directory,
-                     const struct recovery_machine *machine,
-                     struct recovered_state *found, struct storage_error *error)
+static struct storage *open_for_rescue(const char *path,
+                                       const struct file_ops *ops,
+                                       bool reads_set_aside,
+                                       struct storage_error *error)
 {
-    struct dry_run_files dry_run = {.real = directory->ops};
+    const struct storage_settings settings = {.is_rescue = true,
+                                              .reads_set_aside =
+                                                  reads_set_aside,
+                                              .keeps_witness = true};
+
+    return storage_open(path, ops, &settings, error);
+}
+
+/* Examines either the current log and snapshots, or those that the server has
+ * set aside as damaged. */
+static int examine_files(const struct recovery_directory *directory,
+                         bool set_aside, const struct recovery_machine *machine,
+                         struct recovered_state *found,
+                         struct storage_error *error)
+{
+    struct dry_run_files dry_run = {.real = directory->ops,
+                                    .shows_set_aside = set_aside};
     const struct file_ops dry_ops = dry_run_file_ops(&dry_run);
     struct storage *s =
-        storage_open(directory->path, &dry_ops, &skip_corrupt_data, error);
+        open_for_rescue(directory->path, &dry_ops, set_aside, error);
     struct survivor survivor = {
         .path = directory->path, .storage = s, .state = found, .error = error};
 
     if (s == NULL) {
         return server_storage_exit_code(error);
     }
-    *found = (struct recovered_state){.identity = *storage_identity(s)};
+    *found = (struct recovered_state){.identity = *storage_identity(s),
+                                      .is_set_aside = set_aside};
     const int code = examine(&survivor, dry_run.wrote_identity, machine);
 
-    snprintf(found->left_out, sizeof found->left_out, "%s", storage_skipped(s));
+    snprintf(found->left_out, sizeof found->left_out, "%s%.900s",
+             set_aside ? "The server has set its log aside, so the files "
+                         "named damaged-* are used, up to the damage.\n"
+                       : "",
+             storage_skipped(s));
     storage_close(s);
     return code;
+}
+
+/* Returns true if `code` says what the files hold, rather than that they could
+ * not be read at the moment. */
+static bool is_verdict(int code)
+{
+    return code == 0 || code == EXIT_CONFIG || code == EXIT_CORRUPT;
+}
+
+int recovery_examine(const struct recovery_directory *directory,
+                     const struct recovery_machine *machine,
+                     struct recovered_state *found, struct storage_error *error)
+{
+    struct recovered_state old = {0};
+    const int old_code = examine_files(directory, true, NULL, &old, error);
+
+    if (old_code == EXIT_CONFIG) { /* nothing has been set aside */
+        return examine_files(directory, false, machine, found, error);
+    }
+    if (!is_verdict(old_code)) {
+        return old_code;
+    }
+    const int code = examine_files(directory, false, NULL, found, error);
+
+    if (!is_verdict(code)) {
+        return code;
+    }
+    /* A leader may have refilled part of the log since. Use the old files if
+     * they reach further. If the current log is empty, use them in any case, so
+     * that a failure reports their damage. */
+    const bool uses_old =
+        code != 0 || (old_code == 0 && old.last_index > found->last_index &&
+                      old.last_term >= found->last_term);
+
+    return examine_files(directory, uses_old, machine, found, error);
 }
 
 /* ---- Creating the new cluster -------------------------------------------- */
@@ -232,9 +287,14 @@ static int create_cluster(struct survivor *survivor,
     if (cluster_id == 0) {
         return fail(survivor, EXIT_IO, strerror(errno));
     }
+    const struct recovered_state examined = *state;
     int code = begin_and_load(survivor, cluster_id);
 
-    if (code == 0) {
+    if (code == 0 && examined.is_set_aside) {
+        /* The machine already has the data, which the current log lacks. */
+        survivor->state->last_index = examined.last_index;
+        survivor->state->last_term = examined.last_term;
+    } else if (code == 0) {
         code = replay(survivor, machine);
     }
     if (code == 0 && write_all(survivor, machine, address) != 0) {
@@ -249,18 +309,27 @@ int recovery_force_new_cluster(const struct recovery_directory *directory,
                                struct recovered_state *state,
                                struct storage_error *error)
 {
-    struct storage *s = storage_open(directory->path, directory->ops,
-                                     &skip_corrupt_data, error);
     struct survivor survivor = {
-        .path = directory->path, .storage = s, .state = state, .error = error};
+        .path = directory->path, .state = state, .error = error};
     char own_address[ADDRESS_BYTES];
+
+    /* Copy `address`, because it may point into *state, which is overwritten
+     * below. */
+    snprintf(own_address, sizeof own_address, "%s", address);
+    if (state->is_set_aside) {
+        const int code = examine_files(directory, true, machine, state, error);
+
+        if (code != 0) {
+            return code;
+        }
+    }
+    struct storage *s =
+        open_for_rescue(directory->path, directory->ops, false, error);
 
     if (s == NULL) {
         return server_storage_exit_code(error);
     }
-    /* Copy `address`, because it may point into *state, which is overwritten
-     * below. */
-    snprintf(own_address, sizeof own_address, "%s", address);
+    survivor.storage = s;
     const int code = create_cluster(&survivor, machine, own_address);
 
     storage_close(s);

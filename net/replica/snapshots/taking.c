@@ -58,6 +58,11 @@ static void start_snapshot(struct server *server)
     if (server->disk_space.is_over_quota) {
         s->retry_ns = net_clock_ns() + RETRY_S * NS_PER_S;
     }
+    if (server->status.directory_is_gone) {
+        /* The new snapshot will overwrite the old one, so let go of that. */
+        snapshot_thread_close(s->thread, s->reader);
+        s->reader = NULL;
+    }
     void *const held = m->hold(m->self);
 
     s->wal_bytes_at_pending = snapshots_wal_bytes_written(server);
@@ -155,7 +160,7 @@ static bool is_wanted(const struct server *server)
 
 /* Returns true if it is time to take a snapshot. The usual reason is that the
  * log has grown enough. Other reasons are low disk space, a request from the
- * application, and a corrupt snapshot file. */
+ * application, and a corrupt snapshot or log file. */
 static bool is_due(struct server *server)
 {
     const struct snapshots *s = &server->snapshots;
@@ -171,6 +176,9 @@ static bool is_due(struct server *server)
         raft_node_status(server->node, &status);
         return status.last_applied > s->corrupt_index ||
                net_clock_ns() >= s->rewrite_ns;
+    }
+    if (disk_damage_wants_snapshot(server)) {
+        return true;
     }
     /* Normally, no snapshot is due until the log has grown by min_growth or by
      * the last snapshot's size, whichever is larger. A large state is thus

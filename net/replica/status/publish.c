@@ -74,7 +74,11 @@ static void update_readiness(struct server *server)
         status->ready = false;
         return;
     }
-    if (status->raft.leader_id == RAFT_NO_SERVER) {
+    if (status->directory_is_gone ||
+        (status->raft.awaits_refill && status->damage_reason[0] != '\0')) {
+        snprintf(status->not_ready_reason, sizeof status->not_ready_reason,
+                 "%s", status->damage_reason);
+    } else if (status->raft.leader_id == RAFT_NO_SERVER) {
         not_ready_leaderless_reason(server, status->not_ready_reason,
                                     sizeof status->not_ready_reason);
     } else if (!server->last_reported.ready_once) {

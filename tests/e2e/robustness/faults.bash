@@ -104,6 +104,36 @@ slow_disks() { # all of them or one, so that a vote takes longer than most timeo
     start "$killed"
 }
 
+# Only headers are corrupted. Damage to the very last records could pass for a torn write,
+# because killing a server acts as a power failure.
+corrupt() { # server, pattern of the file names to choose from
+    kill_node "$1"
+    # shellcheck disable=SC2206 # the pattern is meant to expand
+    local files=("${directory[$1]}"/$2)
+    printf damaged! 1<>"${files[RANDOM % ${#files[@]}]}"
+    start "$1"
+}
+
+corrupt_log() { corrupt "$any" 'log-*'; }
+corrupt_small_file() {
+    local names=(identity term witness)
+    corrupt "$any" "${names[RANDOM % 3]}"
+}
+
+repairs_of() { # server
+    grep -c 'the damage has been repaired' "${log[$1]}" || true
+}
+has_repaired_more_than() { (($(repairs_of "$1") > $2)); } # server, count
+
+delete_files() { # from a running server
+    local before
+    before=$(repairs_of "$any")
+    signal STOP "${pid[any]}"
+    rm -f "${directory[any]}"/{log-????????,snapshot-*,witness}
+    signal CONT "${pid[any]}"
+    wait_until 30 has_repaired_more_than "$any" "$before" || fail "node $any repairs nothing"
+}
+
 # ---- Operators ------------------------------------------------------------------
 
 transfer_to() { # server; the old leader hears late of the new one
@@ -152,4 +182,4 @@ basic_faults=(transfer kill_leader isolate_leader kill_all pause_leader mute_lea
 
 # checks.bash has rotate_token and load_alone.
 more_faults=(isolate_for_long rotate_token keep_down fail_name_lookups limit_bandwidth
-    kill_leader_in_burst load_alone)
+    kill_leader_in_burst corrupt_log delete_files corrupt_small_file load_alone)

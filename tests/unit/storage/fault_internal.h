@@ -10,7 +10,7 @@
 
 #include "tests/unit/storage/fault_files.h"
 
-enum { FAULT_SECTOR = 512, FAULT_NAMES = 1024, FAULT_NAME_BYTES = 32 };
+enum { FAULT_SECTOR = 512, FAULT_NAMES = 1024, FAULT_NAME_BYTES = 48 };
 
 struct fault_inode {
     uint8_t *now; /* capacity bytes each; zeros after the size */

@@ -36,7 +36,8 @@ void temp_dir_path(const struct temp_dir *temp_dir, const char *name,
 static bool is_ours(const char *name)
 {
     return strcmp(name, "lock") == 0 || strcmp(name, "reserve") == 0 ||
-           strcmp(name, "identity") == 0 || strcmp(name, "term") == 0 ||
+           strcmp(name, "witness") == 0 || strcmp(name, "identity") == 0 ||
+           strcmp(name, "term") == 0 ||
            (strncmp(name, "log-", 4) == 0 && strlen(name) == 12) ||
            (strncmp(name, "snapshot-", 9) == 0 && strlen(name) == 25);
 }

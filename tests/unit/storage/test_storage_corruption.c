@@ -291,12 +291,12 @@ TEST(storage_newer_version_is_refused_naming_both)
         const char *name;
         uint32_t newer;
         const char *says;
-    } files[] = {{"term", 2,
-                  "format version 2, but this program supports only version 1"},
-                 {"identity", 3,
-                  "version 3, but this program supports only version 1 or 2"},
-                 {"log-00000001", 3,
-                  "version 3, but this program supports only version 1 or 2"}};
+    } files[] = {
+        {"term", 3, "version 3, but this program supports only version 1 or 2"},
+        {"identity", 3,
+         "version 3, but this program supports only version 1 or 2"},
+        {"log-00000001", 3,
+         "version 3, but this program supports only version 1 or 2"}};
 
     for (size_t i = 0; i < 3; i++) {
         struct storage_fixture fixture;

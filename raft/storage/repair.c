@@ -1,0 +1,148 @@
+/* SPDX-License-Identifier: MIT
+ *
+ * repair.c - repairs the files of a running server. The server still has all of
+ * its state in memory, so it loses nothing and needs no other server.
+ *
+ * - The small files are written again.
+ * - A damaged log is left behind: appends go to a new segment, and the older
+ *   segments are deleted as soon as a snapshot covers them.
+ * - A damaged snapshot is replaced by the next one.
+ *
+ * The caller of storage_damage() takes those snapshots. Everything here runs on
+ * the writer thread, between two batches. */
+#include <errno.h>
+#include <fcntl.h>
+
+#include "raft/base/numbers.h"
+#include "raft/storage/internal.h"
+
+void repair_request(struct storage *s)
+{
+    atomic_store(&s->wants_repair, true);
+    storage_request_space_check(s); /* wakes the writer thread */
+}
+
+/* Creates and locks the "lock" file again, if it has been deleted. The original
+ * stays open, because storage_lock_handle() has handed out its descriptor. */
+static int restore_lock(struct storage *s, struct storage_error *error)
+{
+    const struct disk *d = &s->disk;
+    struct disk_file file;
+
+    if (disk_open(d, "lock", O_RDWR | O_CREAT | O_EXCL, &file, error) != 0) {
+        /* If the file is still missing, the next check reports it again. */
+        return error->errno_value == ENOENT ? -1 : 0;
+    }
+    disk_close(d, &s->new_lock);
+    s->new_lock = file;
+    return d->ops->lock(d->ops->self, file.handle) == 0
+               ? 0
+               : fail_io(error, d, "lock", "lock", errno);
+}
+
+static int rewrite_small_files(struct storage *s, struct storage_error *error)
+{
+    damage_write_report(s);
+    if (restore_lock(s, error) != 0 || identity_rewrite(s, error) != 0 ||
+        witness_replace(s, error) != 0) {
+        return -1;
+    }
+    return term_write(s, s->current_term, s->voted_for, error);
+}
+
+/* Starts a new segment, and stops checking the older ones. */
+static int leave_damaged_log(struct storage *s, struct storage_error *error)
+{
+    if (wal_start_segment(s, false, error) != 0 ||
+        witness_write(s, error) != 0) {
+        return -1;
+    }
+    s->first_good_segment = s->segment.number;
+    (void)pthread_mutex_lock(&s->mutex);
+    s->durable.first_segment = s->segment.number;
+    s->has_damaged_log = false;
+    s->is_compacting_damage = true;
+    (void)pthread_mutex_unlock(&s->mutex);
+    return 0;
+}
+
+/* Deletes the segments that leave_damaged_log() left behind, if an intact
+ * snapshot covers them. Otherwise asks for such a snapshot. */
+static int compact_damaged_log(struct storage *s, struct storage_error *error)
+{
+    const struct closed_segments *closed = &s->closed;
+    raft_index needed = 0;
+
+    for (size_t i = 0;
+         i < closed->count && closed->at[i].number < s->first_good_segment;
+         i++) {
+        needed = raft_max(needed, closed->at[i].until);
+    }
+    (void)pthread_mutex_lock(&s->mutex);
+    const bool is_covered =
+        s->snapshot_index >= needed && s->damage.snapshot_index == 0;
+
+    s->damage.snapshot_through = needed;
+    if (is_covered) {
+        s->compact_through = raft_max(s->compact_through, needed);
+    }
+    (void)pthread_mutex_unlock(&s->mutex);
+    while (wal_compact_one(s)) {
+    }
+    if (closed->count > 0 && closed->at[0].number < s->first_good_segment) {
+        return 0;
+    }
+    /* A crash must not bring the damaged segment back. */
+    if (disk_sync_directory(&s->disk, error) != 0) {
+        return -1;
+    }
+    s->first_good_segment = 0;
+    (void)pthread_mutex_lock(&s->mutex);
+    s->damage.snapshot_through = 0;
+    s->is_compacting_damage = false;
+    (void)pthread_mutex_unlock(&s->mutex);
+    return 0;
+}
+
+static int repair(struct storage *s, struct storage_error *error)
+{
+    (void)pthread_mutex_lock(&s->mutex);
+    const bool small_files = s->has_damaged_small_file;
+    const bool log = s->has_damaged_log;
+
+    (void)pthread_mutex_unlock(&s->mutex);
+    if ((small_files && rewrite_small_files(s, error) != 0) ||
+        (log && leave_damaged_log(s, error) != 0) ||
+        (s->first_good_segment != 0 && compact_damaged_log(s, error) != 0) ||
+        set_aside_finish(s, error) != 0 ||
+        witness_write(s, error) != 0 /* for storage_set_can_refill() */) {
+        return -1;
+    }
+    (void)pthread_mutex_lock(&s->mutex);
+    s->has_damaged_small_file &= !small_files;
+    durable_state_publish(s);
+    (void)pthread_mutex_unlock(&s->mutex);
+    return 0;
+}
+
+int repair_if_wanted(struct storage *s, struct storage_error *error)
+{
+    if (!atomic_exchange(&s->wants_repair, false) || atomic_load(&s->is_gone) ||
+        repair(s, error) == 0) {
+        return 0;
+    }
+    return damage_write_failed(s, error);
+}
+
+void repair_retry(struct storage *s)
+{
+    struct storage_error ignored;
+
+    if (s->first_good_segment != 0) {
+        atomic_store(&s->wants_repair, true);
+    }
+    /* The witness is missing if the disk was full at startup. */
+    if (s->witness.is_wanted && s->witness.file.handle < 0 && s->has_reserve) {
+        (void)witness_replace(s, &ignored);
+    }
+}

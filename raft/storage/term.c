@@ -1,0 +1,176 @@
+/* SPDX-License-Identifier: MIT
+ *
+ * term.c - reads and writes the "term" file. Besides the current term and the
+ * vote, it holds the vote floor, and the position up to which the log is known
+ * to be fsynced. docs/storage.md gives the format. */
+#include "raft/base/bytes.h"
+#include "raft/storage/internal.h"
+
+enum {
+    CURRENT_TERM_AT = 16,
+    VOTED_FOR_AT = 24,
+    DURABLE_SEGMENT_AT = 32,
+    DURABLE_END_AT = 36,
+    VOTE_FLOOR_AT = 40
+};
+
+struct term_block term_block_decode(const uint8_t block[BLOCK_BYTES])
+{
+    return (struct term_block){.current_term = get_u64(block + CURRENT_TERM_AT),
+                               .voted_for = get_u64(block + VOTED_FOR_AT),
+                               .segment = get_u32(block + DURABLE_SEGMENT_AT),
+                               .end = get_u32(block + DURABLE_END_AT),
+                               .vote_floor = get_u64(block + VOTE_FLOOR_AT)};
+}
+
+static void adopt(struct storage *s, const uint8_t block[BLOCK_BYTES])
+{
+    const struct term_block stored = term_block_decode(block);
+
+    s->current_term = stored.current_term;
+    s->voted_for = stored.voted_for;
+    s->durable_segment = stored.segment;
+    s->durable_end = stored.end;
+    s->vote_floor = stored.vote_floor;
+}
+
+void term_encode(const struct storage *s, raft_term current_term,
+                 raft_server_id voted_for, uint8_t block[BLOCK_BYTES])
+{
+    /* If the log could not be loaded, keep the position that proves it. */
+    const bool has_log = s->segment.file.handle >= 0;
+
+    put_u64(block + CURRENT_TERM_AT, current_term);
+    put_u64(block + VOTED_FOR_AT, voted_for);
+    put_u32(block + DURABLE_SEGMENT_AT,
+            has_log ? s->segment.number : s->durable_segment);
+    put_u32(block + DURABLE_END_AT,
+            has_log ? s->segment.synced : s->durable_end);
+    put_u64(block + VOTE_FLOOR_AT, s->vote_floor);
+    /* An older release would ignore the floor and vote. Version 2 stops it. */
+    block_finish_as(block, term_magic, s->vote_floor > 0 ? 2 : 1);
+}
+
+int term_write(struct storage *s, raft_term current_term,
+               raft_server_id voted_for, struct storage_error *error)
+{
+    uint8_t block[BLOCK_BYTES] = {0};
+
+    term_encode(s, current_term, voted_for, block);
+    if (block_file_replace(&s->disk, "term", "term.new", block, error) != 0) {
+        return -1;
+    }
+    adopt(s, block);
+    s->term_file_is_behind = false;
+    return witness_write_durably(s, error);
+}
+
+int term_read(struct storage *s, struct storage_error *error)
+{
+    uint8_t block[BLOCK_BYTES];
+    const int found =
+        block_file_read(&s->disk, "term", term_magic, block, error);
+
+    if (found == 1) {
+        adopt(s, block);
+    }
+    return found;
+}
+
+bool is_before(uint32_t segment, uint32_t offset, uint32_t other_segment,
+               uint32_t other_offset)
+{
+    return segment < other_segment ||
+           (segment == other_segment && offset < other_offset);
+}
+
+/* Takes whatever is newer in the witness. Either file can be the older one,
+ * after a crash or if the disk has returned old contents. */
+static void merge_witness(struct storage *s)
+{
+    const struct term_block copy = term_block_decode(s->witness.blocks[1]);
+    struct storage_error outdated;
+
+    if (copy.current_term > s->current_term ||
+        (copy.current_term == s->current_term &&
+         s->voted_for == RAFT_NO_SERVER && copy.voted_for != RAFT_NO_SERVER)) {
+        /* A new term or vote goes to the "term" file first, so a crash cannot
+         * explain this. */
+        (void)fail_corrupt(&outdated, &s->disk, "term", 0,
+                           "the file is older than its copy in the witness");
+        if (!s->needs_restoring) {
+            (void)witness_repairs(s, &outdated);
+        }
+        s->current_term = copy.current_term;
+        s->voted_for = copy.voted_for;
+    }
+    if (is_before(s->durable_segment, s->durable_end, copy.segment, copy.end)) {
+        s->durable_segment = copy.segment;
+        s->durable_end = copy.end;
+        s->term_file_is_behind = true;
+    }
+    if (copy.vote_floor > s->vote_floor) {
+        s->vote_floor = copy.vote_floor;
+        s->needs_restoring = true;
+    }
+}
+
+int term_load(struct storage *s, struct storage_error *error)
+{
+    int found = term_read(s, error);
+
+    if (found == 0) {
+        found = fail_corrupt(
+            error, &s->disk, "term", 0,
+            "the file that holds the current term and vote is missing");
+    }
+    if (found < 0 && !witness_repairs(s, error) && rescue_skip(s, error) != 0) {
+        return -1;
+    }
+    if (s->witness.is_valid) {
+        merge_witness(s);
+    }
+    if (s->reads_set_aside) {
+        /* The recorded position is that of the log which replaced this one. */
+        s->durable_segment = 0;
+    }
+    return 0;
+}
+
+int term_record_wal_end(struct storage *s, struct storage_error *error)
+{
+    if (!s->term_file_is_behind && s->durable_segment == s->segment.number &&
+        s->durable_end == s->segment.synced) {
+        return 0;
+    }
+    /* Save how much of the log is fsynced, so that the next startup can detect
+     * damage to that part. A full disk is not an error here. The old position
+     * stays true, and startup merely checks less of the log. */
+    return term_write(s, s->current_term, s->voted_for, error) == 0 ||
+                   storage_is_full(error)
+               ? 0
+               : -1;
+}
+
+int term_save_loaded(struct storage *s, struct storage_error *error)
+{
+    if (s->needs_restoring && !s->is_rescue) {
+        if (identity_rewrite(s, error) != 0 ||
+            term_write(s, s->current_term, s->voted_for, error) != 0) {
+            return -1;
+        }
+        s->needs_restoring = false;
+    }
+    /* Record that the whole log is fsynced. If its last entry is damaged later,
+     * the next startup will then report corruption, instead of discarding the
+     * entry as an unfinished write. */
+    if (term_record_wal_end(s, error) != 0) {
+        return -1;
+    }
+    if (witness_open(s, error) == 0) {
+        return 0;
+    }
+    /* A full disk must not keep the server from starting. But a witness that we
+     * cannot keep up to date must go, because it would miss our next vote. */
+    return storage_is_full(error) ? witness_remove(s, &s->disk, error) : -1;
+}

@@ -1,0 +1,14 @@
+#!/usr/bin/env bash
+# SPDX-License-Identifier: MIT
+#
+# matrix.sh - reserves ports and a work directory for matrix.py, and runs it.
+#   matrix.sh [REGEX]    runs the cases whose names match; all by default
+# Environment: JOBS (how many cases run at once, default 3).
+# shellcheck source-path=SCRIPTDIR source=../lib/e2e.bash
+. "$(dirname "$0")/../lib/e2e.bash"
+
+use_nodes $((3 * ${JOBS:-3}))
+log=()
+RAFTD=$RAFTD RECORDER=$(cd "$B" && pwd)/record_fsync.so \
+    python3 -B "$(dirname "$0")/matrix.py" "$work" "${http[*]}" "${raft[*]}" "${1:-}" ||
+    fail "some cases did not end as expected"

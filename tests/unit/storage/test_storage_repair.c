@@ -1,0 +1,292 @@
+/* SPDX-License-Identifier: MIT
+ *
+ * test_storage_repair.c - damages the files of a running server, which must
+ * find the damage and repair it without giving up any entry.
+ */
+#include <errno.h>
+#include <pthread.h>
+#include <stdatomic.h>
+
+#include "tests/t.h"
+#include "tests/unit/storage/storage_sample_snapshots.h"
+#include "tests/unit/storage/witness_fixture.h"
+
+enum { SNAPSHOT_INDEX = 4 };
+
+static const char *const names[] = {
+    "identity",     "term",         "witness",
+    "log-00000001", "log-00000002", "snapshot-0000000000000004"};
+
+static void take_snapshot(struct storage_fixture *f, raft_index index)
+{
+    struct raft_snapshot done;
+
+    assert_true(sample_snapshot_take(f->storage, index,
+                                     storage_fixture_entry(f, index)->term,
+                                     &done, &f->error));
+}
+
+/* The server cannot be refilled, so it starts only if it is really repaired. */
+static void start(struct storage_fixture *f, uint64_t seed)
+{
+    witness_fixture_create(f, seed, false);
+    assert_true(witness_fixture_fill(f));
+    take_snapshot(f, SNAPSHOT_INDEX);
+}
+
+static void check_all_files(struct storage *s)
+{
+    storage_check_files_exist(s);
+    while (storage_scrub(s)) {
+    }
+}
+
+/* Does the server's part of a repair, and checks the result with a power
+ * failure. Destroys the fixture. */
+static void assert_found_and_repaired(struct storage_fixture *f)
+{
+    struct raft_start start;
+
+    check_all_files(f->storage);
+    assert_true(witness_fixture_damage(f).is_repairing);
+    assert_true(storage_fixture_sync(f));
+    const struct storage_damage damage = witness_fixture_damage(f);
+
+    if (damage.snapshot_index != 0 || damage.snapshot_through != 0) {
+        assert_true(damage.is_repairing);
+        take_snapshot(f, f->last_index);
+        assert_true(storage_fixture_sync(f));
+    }
+    check_all_files(f->storage);
+    assert_false(witness_fixture_damage(f).is_repairing);
+    t_u64_eq(witness_fixture_damage(f).count, damage.count);
+
+    storage_fixture_batch(f, 1, 200);
+    fault_files_crash(f->disk, FAULT_KEEP_NONE, FAULT_KEEP_NONE);
+    storage_fixture_close(f);
+    assert_true(witness_fixture_load(f, &start));
+    t_u64_eq(witness_fixture_damage(f).count, 0);
+    t_u64_eq(start.voted_for, WITNESS_VOTE);
+    t_u64_eq(start.log.first_index + start.log.count - 1, f->last_index);
+    storage_fixture_destroy(f);
+}
+
+TEST(flipped_bit_in_fsynced_data_is_found_and_repaired)
+{
+    static const size_t used[] = {
+        64, 64, 128, 64 + 8 * 240, WITNESS_LAST_RECORD_AT + 240, 200};
+    struct storage_fixture f;
+
+    for (size_t i = 0; i < T_COUNT(names); i++) {
+        for (size_t at = 0; at < used[i]; at += 13) {
+            start(&f, 1);
+            fault_files_flip(f.disk, names[i], at, (uint8_t)(1u << at % 8));
+            assert_found_and_repaired(&f);
+        }
+    }
+}
+
+TEST(deleted_or_shortened_file_is_found_and_repaired)
+{
+    struct storage_fixture f;
+
+    for (size_t i = 0; i < T_COUNT(names); i++) {
+        start(&f, 1);
+        fault_files_remove(f.disk, names[i]);
+        assert_found_and_repaired(&f);
+        start(&f, 1);
+        fault_files_shorten(f.disk, names[i], i < 3 ? 10 : 100);
+        assert_found_and_repaired(&f);
+    }
+}
+
+TEST(emptied_directory_is_rebuilt_and_locked_again)
+{
+    struct storage_fixture f;
+
+    start(&f, 1);
+    for (size_t i = 0; i < T_COUNT(names); i++) {
+        fault_files_remove(f.disk, names[i]);
+    }
+    fault_files_remove(f.disk, "lock");
+    storage_check_files_exist(f.storage);
+    assert_true(storage_fixture_sync(&f));
+    assert_null(
+        storage_open("d", fault_files_ops(f.disk), &f.settings, &f.error));
+    assert_int_equal(f.error.problem, STORAGE_ELOCKED);
+    assert_found_and_repaired(&f);
+}
+
+TEST(witness_replaced_by_an_older_copy_is_found_and_repaired)
+{
+    struct storage_fixture f;
+    uint8_t older[128];
+
+    start(&f, 1);
+    fault_files_get(f.disk, "witness", older, sizeof(older));
+    fault_files_put(f.disk, "witness", older, sizeof(older));
+    storage_fixture_batch(&f, 1, 200);
+    assert_found_and_repaired(&f);
+}
+
+TEST(read_error_is_damage_but_a_lack_of_descriptors_is_not)
+{
+    struct storage_fixture f;
+
+    start(&f, 1);
+    fault_files_refuse_handles(f.disk, 1000);
+    check_all_files(f.storage);
+    fault_files_refuse_handles(f.disk, 0);
+    t_u64_eq(witness_fixture_damage(&f).count, 0);
+
+    assert_true(storage_scrub(f.storage));
+    fault_files_fail(f.disk, 4, EIO, 0); /* reading the segment's header */
+    (void)storage_scrub(f.storage);
+    assert_string_equal(witness_fixture_damage(&f).latest.file, "log-00000001");
+    assert_found_and_repaired(&f);
+}
+
+TEST(damaged_segment_stays_until_a_snapshot_covers_all_of_it)
+{
+    struct storage_fixture f;
+
+    start(&f, 1);
+    fault_files_flip(f.disk, "log-00000002", 100, 1);
+    check_all_files(f.storage);
+    take_snapshot(&f, WITNESS_ENTRIES - 1);
+    assert_true(storage_fixture_sync(&f));
+    t_u64_eq(witness_fixture_damage(&f).snapshot_through, WITNESS_ENTRIES);
+    assert_true(fault_files_size(f.disk, "log-00000002") > 0);
+    assert_found_and_repaired(&f);
+}
+
+TEST(records_that_span_chunks_are_verified)
+{
+    struct storage_fixture f;
+
+    storage_fixture_create(&f, 1, 0);
+    f.settings.keeps_witness = true;
+    storage_fixture_must_open(&f);
+    assert_true(storage_fixture_hard_state(&f, WITNESS_TERM, WITNESS_VOTE));
+    /* Record 32 is shorter, so that the first chunk ends within the header of
+     * the next. The second chunk ends within a payload. */
+    for (int i = 1; i <= 70; i++) {
+        storage_fixture_batch(&f, 1,
+                              i < 32    ? 16384 - 40
+                              : i == 32 ? 16384 - 40 - 32
+                                        : 16001);
+    }
+    check_all_files(f.storage);
+    t_u64_eq(witness_fixture_damage(&f).count, 0);
+    fault_files_flip(f.disk, "log-00000001", 2 * STORAGE_SCRUB_BYTES + 100, 1);
+    check_all_files(f.storage);
+    t_u64_eq(witness_fixture_damage(&f).count, 1);
+    storage_fixture_destroy(&f);
+}
+
+static atomic_bool writing_has_ended;
+
+static void *check_until_writing_ends(void *storage)
+{
+    while (!atomic_load(&writing_has_ended)) {
+        storage_sync_witness(storage);
+        storage_check_files_exist(storage);
+        (void)storage_scrub(storage);
+    }
+    return NULL;
+}
+
+TEST(writes_snapshots_and_compaction_are_never_taken_for_damage)
+{
+    for (uint64_t seed = 1; seed <= 10; seed++) {
+        struct storage_fixture f;
+        pthread_t checker;
+
+        start(&f, seed);
+        atomic_store(&writing_has_ended, false);
+        assert_int_equal(
+            pthread_create(&checker, NULL, check_until_writing_ends, f.storage),
+            0);
+        for (raft_term term = WITNESS_TERM + 1; term < 60; term++) {
+            assert_true(storage_fixture_hard_state(&f, term, WITNESS_VOTE));
+            storage_fixture_batch(&f, 1 + storage_fixture_random(&f, 5),
+                                  (uint32_t)storage_fixture_random(&f, 700));
+            if (storage_fixture_random(&f, 4) == 0) {
+                take_snapshot(&f, f.last_index);
+                assert_true(storage_fixture_compact(&f, f.last_index));
+            }
+        }
+        atomic_store(&writing_has_ended, true);
+        assert_int_equal(pthread_join(checker, NULL), 0);
+        check_all_files(f.storage);
+        t_u64_eq(witness_fixture_damage(&f).count, 0);
+        storage_fixture_destroy(&f);
+    }
+}
+
+/* Returns false if the repair has fewer than `nth` operations. */
+static bool interrupt_repair(uint64_t nth, uint64_t how)
+{
+    struct storage_fixture f;
+    struct raft_start start;
+    struct raft_snapshot done;
+
+    witness_fixture_create(&f, nth, true);
+    assert_true(witness_fixture_fill(&f));
+    storage_sync_witness(f.storage);
+    fault_files_remove(f.disk, "log-00000002");
+    storage_check_files_exist(f.storage);
+    fault_files_cut_power(f.disk, nth);
+    const bool is_done = storage_fixture_sync(&f) &&
+                         sample_snapshot_take(f.storage, WITNESS_ENTRIES,
+                                              f.last_term, &done, &f.error) &&
+                         storage_fixture_sync(&f);
+
+    fault_files_crash_variant(f.disk, how);
+    storage_fixture_close(&f);
+    assert_true(witness_fixture_load(&f, &start));
+    assert_true((start.snapshot != NULL &&
+                 start.snapshot->last_index == WITNESS_ENTRIES) ||
+                (!is_done && start.vote_floor == WITNESS_TERM));
+    storage_fixture_destroy(&f);
+    return !is_done;
+}
+
+TEST(power_failure_during_a_repair_does_not_hide_the_loss)
+{
+    for (uint64_t how = 0; how < FAULT_CRASH_VARIANTS; how++) {
+        uint64_t nth = 1;
+
+        while (interrupt_repair(nth, how)) {
+            nth++;
+        }
+    }
+}
+
+/* Someone may have begun to delete the directory, and then stopped. */
+TEST(server_without_a_directory_completes_no_write_and_deletes_nothing)
+{
+    struct storage_fixture f;
+    raft_write_seq done;
+
+    start(&f, 1);
+    assert_true(storage_fixture_hard_state(&f, WITNESS_TERM + 1, WITNESS_VOTE));
+    fault_files_fail(f.disk, 2, ENOENT, 0); /* creating term.new */
+    assert_int_equal(storage_write_queued(f.storage, &done, &f.error), 0);
+    assert_true(witness_fixture_damage(&f).is_gone);
+    assert_true(done < f.seq);
+
+    for (raft_index index = WITNESS_ENTRIES - 1; index <= WITNESS_ENTRIES;
+         index++) {
+        take_snapshot(&f, index);
+        sample_snapshot_assert_newest(f.storage, index, f.last_term);
+    }
+    assert_true(storage_fixture_compact(&f, WITNESS_ENTRIES));
+    assert_true(storage_fixture_append(&f, 1, 200));
+    assert_int_equal(storage_write_queued(f.storage, &done, &f.error), 0);
+    t_u64_eq(done, 0);
+    for (size_t i = 0; i < T_COUNT(names); i++) {
+        assert_true(fault_files_size(f.disk, names[i]) > 0);
+    }
+    storage_fixture_destroy(&f);
+}

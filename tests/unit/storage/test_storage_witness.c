@@ -1,0 +1,367 @@
+/* SPDX-License-Identifier: MIT
+ *
+ * test_storage_witness.c - damages the files of a stopped server. It must come
+ * back with its ids, term and vote, and with either every acknowledged entry or
+ * a vote floor. A power failure alone must never cause a vote floor.
+ */
+#include <errno.h>
+#include <string.h>
+
+#include "tests/t.h"
+#include "tests/unit/storage/witness_fixture.h"
+
+static const char *const names[] = {"identity", "term", "witness",
+                                    "log-00000001", "log-00000002"};
+
+static raft_server_id server_id;
+
+enum stop { KILL, POWER_FAILURE_AFTER_WITNESS_FSYNC };
+
+static void fill_and_stop(struct storage_fixture *f, enum stop how)
+{
+    witness_fixture_create(f, 1, true);
+    server_id = storage_identity(f->storage)->server_id;
+    assert_true(witness_fixture_fill(f));
+    if (how == KILL) {
+        fault_files_kill(f->disk);
+    } else {
+        storage_sync_witness(f->storage);
+        fault_files_crash(f->disk, FAULT_KEEP_NONE, FAULT_KEEP_NONE);
+    }
+    storage_fixture_close(f);
+}
+
+static void cut_power(struct storage_fixture *f)
+{
+    fault_files_crash(f->disk, FAULT_KEEP_NONE, FAULT_KEEP_NONE);
+    storage_fixture_close(f);
+}
+
+static void assert_starts_safely(struct storage_fixture *f)
+{
+    struct raft_start start = {0};
+
+    assert_true(witness_fixture_load(f, &start));
+    t_u64_eq(storage_identity(f->storage)->cluster_id, WITNESS_CLUSTER);
+    t_u64_eq(storage_identity(f->storage)->server_id, server_id);
+    t_u64_eq(start.current_term, WITNESS_TERM);
+    t_u64_eq(start.voted_for, WITNESS_VOTE);
+    assert_true(start.log.count == WITNESS_ENTRIES ||
+                start.vote_floor == WITNESS_TERM);
+    cut_power(f);
+}
+
+/* The first start must restore both copies, so that either one is enough for a
+ * later start. Destroys the fixture. */
+static void assert_recovers(struct storage_fixture *f)
+{
+    assert_starts_safely(f);
+    fault_files_remove(f->disk, "term");
+    fault_files_remove(f->disk, "identity");
+    assert_starts_safely(f);
+    fault_files_remove(f->disk, "witness");
+    assert_starts_safely(f);
+    storage_fixture_destroy(f);
+}
+
+static size_t size_of(const char *name)
+{
+    struct storage_fixture f;
+
+    fill_and_stop(&f, KILL);
+    const int64_t size = fault_files_size(f.disk, name);
+
+    storage_fixture_destroy(&f);
+    assert_true(size > 0);
+    return (size_t)size;
+}
+
+/* The step is odd, so that it reaches every position in a record's header. */
+static size_t step_for(size_t size)
+{
+    return size > 128 ? 7 : 1;
+}
+
+TEST(flipped_bit_in_any_file_loses_nothing_unnoticed)
+{
+    struct storage_fixture f;
+
+    for (size_t i = 0; i < T_COUNT(names); i++) {
+        const size_t size = size_of(names[i]);
+
+        for (size_t at = 0; at < size; at += step_for(size)) {
+            fill_and_stop(&f,
+                          at % 2 ? KILL : POWER_FAILURE_AFTER_WITNESS_FSYNC);
+            fault_files_flip(f.disk, names[i], at, (uint8_t)(1u << at % 8));
+            assert_recovers(&f);
+        }
+    }
+}
+
+TEST(short_or_missing_file_loses_nothing_unnoticed)
+{
+    struct storage_fixture f;
+
+    for (size_t i = 0; i < T_COUNT(names); i++) {
+        const size_t size = size_of(names[i]);
+
+        for (size_t kept = 0; kept < size; kept += 8) {
+            fill_and_stop(&f, KILL);
+            fault_files_shorten(f.disk, names[i], kept);
+            assert_recovers(&f);
+        }
+        fill_and_stop(&f, KILL);
+        fault_files_remove(f.disk, names[i]);
+        assert_recovers(&f);
+    }
+}
+
+TEST(older_term_file_does_not_undo_a_vote)
+{
+    struct storage_fixture f;
+    uint8_t older[64];
+
+    witness_fixture_create(&f, 1, true);
+    server_id = storage_identity(f.storage)->server_id;
+    assert_true(storage_fixture_hard_state(&f, WITNESS_TERM, RAFT_NO_SERVER));
+    assert_true(storage_fixture_sync(&f));
+    fault_files_get(f.disk, "term", older, sizeof(older));
+    assert_true(witness_fixture_fill(&f));
+    cut_power(&f);
+    fault_files_set(f.disk, "term", older, sizeof(older));
+    assert_recovers(&f);
+}
+
+static const char *unreadable_name;
+static int unreadable_handle;
+static struct file_ops working_ops;
+
+static int open_and_note(void *self, int directory, const char *name, int flags)
+{
+    const int handle = working_ops.open(self, directory, name, flags);
+
+    if (strcmp(name, unreadable_name) == 0) {
+        unreadable_handle = handle;
+    }
+    return handle;
+}
+
+static ssize_t read_or_fail(void *self, int file, void *bytes, size_t count,
+                            off_t offset)
+{
+    errno = EIO;
+    return file == unreadable_handle
+               ? -1
+               : working_ops.pread(self, file, bytes, count, offset);
+}
+
+TEST(read_error_counts_as_damage)
+{
+    for (size_t i = 0; i < T_COUNT(names); i++) {
+        struct storage_fixture f;
+        struct raft_start start;
+
+        fill_and_stop(&f, KILL);
+        struct file_ops ops = working_ops = *fault_files_ops(f.disk);
+
+        ops.open = open_and_note;
+        ops.pread = read_or_fail;
+        unreadable_name = names[i];
+        unreadable_handle = -1;
+        f.storage = storage_open("d", &ops, &f.settings, &f.error);
+        assert_non_null(f.storage);
+        assert_int_equal(storage_load(f.storage, &start, &f.error), 0);
+        assert_string_equal(witness_fixture_damage(&f).latest.file, names[i]);
+        cut_power(&f);
+        assert_recovers(&f);
+    }
+}
+
+/* Damages a file, and cuts the power at the nth operation of the next start.
+ * Returns false if that start has fewer operations. */
+static bool interrupt_repair(const char *name, size_t at, uint64_t nth,
+                             uint64_t how)
+{
+    struct storage_fixture f;
+    struct raft_start start;
+
+    fill_and_stop(&f, POWER_FAILURE_AFTER_WITNESS_FSYNC);
+    fault_files_flip(f.disk, name, at, 1);
+    fault_files_cut_power(f.disk, nth);
+    const bool is_interrupted = !witness_fixture_load(&f, &start);
+
+    fault_files_crash_variant(f.disk, how);
+    storage_fixture_close(&f);
+    assert_starts_safely(&f);
+    assert_true(fault_files_size(f.disk, "log-00000002") > 0 ||
+                fault_files_size(f.disk, "damaged-log-00000002") > 0);
+    storage_fixture_destroy(&f);
+    return is_interrupted;
+}
+
+TEST(power_failure_during_a_repair_does_not_hide_the_loss)
+{
+    static const size_t offsets[] = {20, 20, 20, 400,
+                                     WITNESS_LAST_RECORD_AT + 100};
+
+    for (size_t i = 0; i < T_COUNT(names); i++) {
+        for (uint64_t how = 0; how < FAULT_CRASH_VARIANTS; how++) {
+            uint64_t nth = 1;
+
+            while (interrupt_repair(names[i], offsets[i], nth, how)) {
+                nth++;
+            }
+        }
+    }
+}
+
+TEST(power_failure_alone_never_sets_a_vote_floor)
+{
+    bool is_interrupted = true;
+
+    for (uint64_t nth = 1; is_interrupted; nth++) {
+        for (uint64_t seed = 0; seed < 5 * FAULT_CRASH_VARIANTS; seed++) {
+            struct storage_fixture f;
+            struct raft_start start = {0};
+
+            witness_fixture_create(&f, seed, true);
+            fault_files_cut_power(f.disk, nth);
+            is_interrupted = !witness_fixture_fill(&f);
+            fault_files_crash_variant(f.disk, seed % FAULT_CRASH_VARIANTS);
+            storage_fixture_close(&f);
+            assert_true(witness_fixture_load(&f, &start));
+            t_u64_eq(start.vote_floor, 0);
+            assert_true(storage_fixture_steps_of(&f, &start, f.acked_count) >=
+                        0);
+            storage_fixture_destroy(&f);
+        }
+    }
+}
+
+TEST(garbage_after_the_acknowledged_records_is_a_torn_write)
+{
+    struct storage_fixture f;
+    struct raft_start start;
+
+    fill_and_stop(&f, KILL);
+    fault_files_flip(f.disk, "log-00000002", WITNESS_LAST_RECORD_AT + 250, 1);
+    assert_true(witness_fixture_load(&f, &start));
+    t_u64_eq(start.vote_floor, 0);
+    t_u64_eq(start.log.count, WITNESS_ENTRIES);
+    assert_true(storage_torn_tail(f.storage)->byte_count > 0);
+    storage_fixture_destroy(&f);
+}
+
+TEST(batch_of_entries_waits_for_only_one_fsync)
+{
+    struct storage_fixture f;
+    struct storage_stats before, after;
+
+    witness_fixture_create(&f, 1, true);
+    assert_true(witness_fixture_fill(&f));
+    storage_stats(f.storage, &before);
+    storage_fixture_batch(&f, 1, 200);
+    storage_stats(f.storage, &after);
+    t_u64_eq(after.syncs - before.syncs, 1);
+    storage_fixture_destroy(&f);
+}
+
+TEST(log_that_nobody_can_refill_is_left_alone)
+{
+    struct storage_fixture f;
+
+    witness_fixture_create(&f, 1, false);
+    assert_true(witness_fixture_fill(&f));
+    fault_files_kill(f.disk);
+    storage_fixture_close(&f);
+    fault_files_flip(f.disk, "log-00000002", WITNESS_LAST_RECORD_AT + 100, 1);
+    storage_fixture_assert_corrupt(&f, "log-00000002", WITNESS_LAST_RECORD_AT);
+    assert_int_equal(fault_files_size(f.disk, "log-00000002"), 2048);
+    assert_int_equal(fault_files_size(f.disk, "damaged-log-00000002"), -1);
+    storage_fixture_destroy(&f);
+}
+
+static void append_no_op(struct storage_fixture *f, raft_index index,
+                         raft_term term)
+{
+    const struct raft_storage disk = storage_interface(f->storage);
+    const struct raft_entry no_op = {.term = term, .type = RAFT_ENTRY_NO_OP};
+    const struct raft_slice slice = {index, 1, &no_op};
+    raft_write_seq done;
+
+    assert_int_equal(disk.save_hard_state(disk.self, 2 * index,
+                                          WITNESS_TERM + 1, RAFT_NO_SERVER),
+                     0);
+    assert_int_equal(disk.append(disk.self, 2 * index + 1, &slice), 0);
+    assert_int_equal(storage_write_queued(f->storage, &done, &f->error), 0);
+}
+
+TEST(floor_and_damaged_files_stay_until_an_entry_of_a_later_term_is_durable)
+{
+    enum { VERSION_AT = 8 };
+    struct storage_fixture f;
+    struct raft_start start;
+
+    fill_and_stop(&f, KILL);
+    assert_int_equal(fault_files_byte(f.disk, "term", VERSION_AT), 1);
+    fault_files_flip(f.disk, "log-00000001", 400, 1);
+    assert_true(witness_fixture_load(&f, &start));
+    append_no_op(&f, 1, WITNESS_TERM);
+    cut_power(&f);
+
+    assert_true(witness_fixture_load(&f, &start));
+    t_u64_eq(start.vote_floor, WITNESS_TERM);
+    assert_int_equal(fault_files_byte(f.disk, "term", VERSION_AT), 2);
+    assert_int_equal(fault_files_size(f.disk, "damaged-log-00000001"), 2048);
+    append_no_op(&f, 2, WITNESS_TERM + 1);
+    assert_int_equal(fault_files_byte(f.disk, "term", VERSION_AT), 1);
+    assert_int_equal(fault_files_size(f.disk, "damaged-log-00000001"), -1);
+    assert_int_equal(fault_files_size(f.disk, "damaged-log-00000002"), -1);
+    assert_true(fault_files_size(f.disk, "damage-report") > 2048);
+    cut_power(&f);
+
+    assert_true(witness_fixture_load(&f, &start));
+    t_u64_eq(start.vote_floor, 0);
+    storage_fixture_destroy(&f);
+}
+
+TEST(full_disk_does_not_keep_a_server_without_a_witness_from_starting)
+{
+    struct storage_fixture f;
+    struct raft_start start;
+
+    fill_and_stop(&f, KILL);
+    fault_files_remove(f.disk, "witness");
+    fault_files_set_full(f.disk, true);
+    assert_true(witness_fixture_load(&f, &start));
+    t_u64_eq(start.log.count, WITNESS_ENTRIES);
+    storage_fixture_destroy(&f);
+}
+
+/* The witness then holds the only copy of the vote. */
+TEST(server_does_not_start_if_a_full_disk_prevents_restoring_its_term)
+{
+    struct storage_fixture f;
+    struct raft_start start;
+
+    fill_and_stop(&f, KILL);
+    fault_files_remove(f.disk, "term");
+    fault_files_set_full(f.disk, true);
+    assert_false(witness_fixture_load(&f, &start));
+    assert_true(storage_is_full(&f.error));
+    storage_fixture_close(&f);
+    fault_files_set_full(f.disk, false);
+    assert_recovers(&f);
+}
+
+TEST(witness_of_the_old_cluster_is_deleted_when_a_new_one_is_forced)
+{
+    struct storage_fixture f;
+
+    fill_and_stop(&f, KILL);
+    storage_fixture_open_only(&f);
+    assert_int_equal(storage_force_new_cluster(f.storage, 78, &f.error), 0);
+    cut_power(&f);
+    assert_int_equal(fault_files_size(f.disk, "witness"), -1);
+    storage_fixture_destroy(&f);
+}
