@@ -1,0 +1,155 @@
+/* SPDX-License-Identifier: MIT
+ *
+ * test_http_address_cache.c - a follower forwards requests without looking up
+ * the leader's host name. The program replaces the resolver, and the status
+ * that it publishes sets the time.
+ */
+#include <arpa/inet.h>
+#include <netdb.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "net/resolve.h"
+#include "tests/t.h"
+#include "tests/unit/http/http_pair.h"
+
+/* The port at which background lookups find any name; 0 makes them fail. */
+static uint16_t found_port;
+static unsigned lookup_count;
+
+/* The next two functions replace the C library's, and know no host names. */
+int getaddrinfo(const char *host, const char *port,
+                const struct addrinfo *hints, struct addrinfo **list)
+{
+    struct found {
+        struct addrinfo info;
+        struct sockaddr_in address;
+    } * found;
+
+    (void)hints;
+    if (inet_addr(host) == INADDR_NONE) {
+        return EAI_NONAME;
+    }
+    found = calloc(1, sizeof(*found));
+    if (found == NULL) {
+        return EAI_MEMORY;
+    }
+    found->address =
+        (struct sockaddr_in){.sin_family = AF_INET,
+                             .sin_port = htons((uint16_t)atoi(port)),
+                             .sin_addr = {inet_addr(host)}};
+    found->info =
+        (struct addrinfo){.ai_family = AF_INET,
+                          .ai_addr = (struct sockaddr *)&found->address,
+                          .ai_addrlen = sizeof(found->address)};
+    *list = &found->info;
+    return 0;
+}
+
+void freeaddrinfo(struct addrinfo *list)
+{
+    free(list);
+}
+
+/* The next three functions replace net/resolve.c. A lookup needs no state. */
+struct net_lookup *net_lookup_start(const char *address)
+{
+    (void)address;
+    lookup_count++;
+    return (struct net_lookup *)&lookup_count;
+}
+
+bool net_lookup_done(struct net_lookup *lookup, struct net_resolved *resolved)
+{
+    char address[32];
+
+    (void)lookup;
+    (void)snprintf(address, sizeof(address), "%s:%u",
+                   found_port != 0 ? "127.0.0.1" : "unknown", found_port);
+    (void)net_resolve(address, NET_RESOLVE_NUMERIC, resolved);
+    return true;
+}
+
+void net_lookup_abandon(struct net_lookup *lookup)
+{
+    (void)lookup;
+}
+
+static struct server_status view;
+
+/* Publishes the follower's status once a second, for `seconds`. */
+static void pass(const struct http_pair *pair, unsigned seconds)
+{
+    for (unsigned i = 0; i < seconds; i++) {
+        view.updated_ns += NS_PER_S;
+        http_publish_status(pair->follower->http, &view);
+    }
+}
+
+/* Makes the follower's leader "leader:80", which resolves to `port`. */
+static void follow_by_name(const struct http_pair *pair, uint16_t port)
+{
+    view = http_pair_follow(pair->follower, "leader:80");
+    (void)snprintf(view.member_http[1], sizeof(view.member_http[1]), "%s",
+                   view.leader_http);
+    view.member_up[1] = true;
+    pair->follower->http->leader_wait_ms = 0;
+    found_port = port;
+    lookup_count = 0;
+    pass(pair, 2);
+}
+
+static int write_status(const struct http_pair *pair)
+{
+    return http_client_status(pair->follower->port, "PUT", "/v1/kv/k", "1");
+}
+
+PAIR_TEST(forwarding_works_while_lookups_fail, pair)
+{
+    follow_by_name(pair, pair->leader->port);
+    found_port = 0;
+    assert_int_equal(write_status(pair), 200);
+    pass(pair, 100);
+    assert_int_equal(write_status(pair), 200);
+}
+
+PAIR_TEST(a_name_is_looked_up_every_30_seconds_and_not_for_each_request, pair)
+{
+    follow_by_name(pair, pair->leader->port);
+    assert_int_equal(write_status(pair), 200);
+    pass(pair, 29);
+    t_u64_eq(lookup_count, 1);
+    pass(pair, 1);
+    t_u64_eq(lookup_count, 2);
+}
+
+PAIR_TEST(a_failed_connection_causes_a_new_lookup, pair)
+{
+    follow_by_name(pair, 1);
+    found_port = pair->leader->port;
+    assert_int_equal(write_status(pair), 500);
+    pass(pair, 2);
+    assert_int_equal(write_status(pair), 200);
+}
+
+PAIR_TEST(a_member_that_reconnects_is_looked_up_again, pair)
+{
+    follow_by_name(pair, 1);
+    view.member_up[1] = false;
+    pass(pair, 1);
+    found_port = pair->leader->port;
+    view.member_up[1] = true;
+    pass(pair, 2);
+    assert_int_equal(write_status(pair), 200);
+}
+
+PAIR_TEST(a_name_that_has_never_resolved_is_named_in_the_error, pair)
+{
+    follow_by_name(pair, 0);
+    struct http_client_response response =
+        http_client_request(pair->follower->port, "PUT", "/v1/kv/k", "1");
+
+    assert_non_null(strstr((char *)response.body,
+                           "leader:80: the host name does not resolve"));
+    http_client_response_free(&response);
+}
