@@ -268,6 +268,16 @@ static struct call *create_call(struct calls *calls,
     return call;
 }
 
+/* Returns true if a non-blocking write would exceed the program's limit. */
+static bool exceeds_byte_limit(const struct calls *calls,
+                               const struct call *call)
+{
+    return calls->max_uncollected_bytes != 0 && calls->uncollected_bytes != 0 &&
+           bytes_of(call) != 0 &&
+           calls->uncollected_bytes + bytes_of(call) >
+               calls->max_uncollected_bytes;
+}
+
 /* Queues a new request for the event loop. The caller must hold calls->lock.
  *
  * Fails if the server has stopped, or if the application has too many results
@@ -285,8 +295,15 @@ static bool admit(struct calls *calls, struct call *call)
             "%d asynchronous library calls are in flight; collect their "
             "results with replica_next_event() before starting more",
             REPLICA_MAX_CALLS);
+    } else if (call->waiter == NULL && exceeds_byte_limit(calls, call)) {
+        error_format(last_error(), REPLICA_ERROR_BUSY,
+                     "the writes in flight would exceed max_outstanding_bytes; "
+                     "collect their results with replica_next_event() first");
     } else {
-        calls->uncollected += call->waiter == NULL;
+        if (call->waiter == NULL) {
+            calls->uncollected++;
+            calls->uncollected_bytes += bytes_of(call);
+        }
         move_call(call, &calls->backlog);
         submit_backlog(calls);
         return true;
@@ -388,6 +405,7 @@ bool calls_next_event(struct calls *calls, struct replica_event *event)
         event->result = call->result;
         event->error = call->error;
         calls->uncollected--;
+        calls->uncollected_bytes -= bytes_of(call);
         move_call(call, NULL);
         collect(call, event->answer);
     } else {

@@ -49,6 +49,9 @@ struct calls {
     /* The number of non-blocking requests whose results the program has not
      * collected yet. */
     size_t uncollected;
+    /* The total size of their commands, and its limit. The limit is 0, meaning
+     * none, unless it is set before the first call. */
+    size_t uncollected_bytes, max_uncollected_bytes;
     bool is_stopped;
     /* True while `pipe` holds a byte. The byte wakes the application when a
      * result or notification is ready. */

@@ -230,6 +230,7 @@ static int open_all(struct replica *r, const struct replica_settings *settings,
         return code;
     }
     code = open_calls(r, settings->timeout_ms);
+    r->calls.max_uncollected_bytes = options->max_outstanding_bytes;
     code = code == 0 && r->hooks != NULL ? open_http(r) : code;
     code = code == 0 ? server_start(&r->server) : code;
     return code == 0 ? start_loop(r) : code;

@@ -224,3 +224,30 @@ COUNTER_TEST(an_oversized_write_has_a_reason)
                                      (size_t)REPLICA_WRITE_BYTES + 1, NULL));
     expect_error(REPLICA_ERROR_INVALID, "limit");
 }
+
+/* ---- The limit on the memory of non-blocking writes ---------------------- */
+
+COUNTER_TEST(writes_count_against_max_outstanding_bytes_until_collected)
+{
+    static const char bytes[3000];
+    struct replica_settings settings =
+        counter_settings(0, counters.first_three);
+
+    settings.timeout_ms = 1; /* there is no quorum, so every call times out */
+    struct replica *replica = counters.servers[0] = replica_open_with(
+        &settings, &(struct replica_options){.max_outstanding_bytes = 2500});
+
+    assert_true(replica_begin_write(replica, bytes, 1000, NULL));
+    assert_true(replica_begin_write(replica, bytes, 1000, NULL));
+    assert_false(replica_begin_write(replica, bytes, 1000, NULL));
+    assert_int_equal(replica_last_error()->code, REPLICA_ERROR_BUSY);
+    counter_await(replica, REPLICA_EVENT_WRITE);
+    assert_true(replica_begin_write(replica, bytes, 1000, NULL));
+    counter_await(replica, REPLICA_EVENT_WRITE);
+    counter_await(replica, REPLICA_EVENT_WRITE);
+
+    /* A write above the limit runs alone, and does not hold up reads. */
+    assert_true(replica_begin_write(replica, bytes, 3000, NULL));
+    assert_false(replica_begin_write(replica, bytes, 1, NULL));
+    assert_true(replica_begin_read(replica, NULL));
+}
