@@ -9,19 +9,18 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "net/clock.h"
-#include "net/net.h"
+#include "http/internal.h"
 #include "net/resolve.h"
 
 enum { POLL_MS = 100, RETRY_MS = 5000, REFRESH_MS = 30000 };
 
 struct entry {
-    char address[NET_MAX_HTTP_ADDRESS]; /* "" if the entry is unused */
-    struct net_resolved resolved;       /* from the last successful lookup */
-    struct net_lookup *lookup;          /* NULL unless one is in progress */
-    uint64_t due_ns;                    /* when to start the next lookup */
-    uint64_t seen_ns; /* when a member last had this address */
-    bool was_up;      /* whether that member was connected then */
+    char address[HTTP_ADDRESS_BYTES]; /* "" if the entry is unused */
+    struct net_resolved resolved;     /* from the last successful lookup */
+    struct net_lookup *lookup;        /* NULL unless one is in progress */
+    uint64_t due_ns;                  /* when to start the next lookup */
+    uint64_t seen_ns;                 /* when a member last had this address */
+    bool was_up; /* whether that member was connected then */
 };
 
 struct address_cache {
