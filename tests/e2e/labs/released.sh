@@ -92,8 +92,9 @@ solve_lab() { # number folder
         given=$(awk -v lab="$lab" -v file="$file" \
             '$1 != lab && $2 == file { $1 = $2 = ""; printf "%s", $0 }' <<<"$lab_functions")
         static=${functions//()/}
-        awk -v given="$given" -f "$old/cmd/raftlab/rules.awk" -f "$old/cmd/raftlab/blank.awk" \
-            "$old/raft/rules.h" "$old/$file" |
+        # rules.awk recognizes raft/rules.h only by that exact path.
+        (cd "$old" && awk -v given="$given" -f cmd/raftlab/rules.awk -f cmd/raftlab/blank.awk \
+            raft/rules.h "$file") |
             sed -E "s/^static (.*[ *](${static// /|})\()/\1/" >"$2/$file"
     done <<<"$lab_functions"
 }
