@@ -108,15 +108,13 @@ prepare_servers() {
     publish_faults
 }
 
-# The clock rates differ by less than the 10% that a lease allows. A slow link delays data
-# by less than half an election timeout, so that a leader keeps its lease.
+# The clock rates differ by less than the 10% that a lease allows.
 start() { # server
     local i=$1 flags=(--lab) clock=$((RANDOM % 2 ? 955 : 1045))
     local range=${election_timeouts[RANDOM % ${#election_timeouts[@]}]}
     longest_timeout[i]=${range#*-}
     [[ $mode == lab ]] || flags=(--secrets "$work/secrets$i")
     LD_PRELOAD=$(cd "$B" && pwd)/faults.so FAULTS_SERVER=$i FAULTS_CLOCK=$clock \
-        FAULTS_DELAY_MS=$((${range%-*} * 2 / 5)) \
         "$RAFTD" -id "node$i" -haddr "server$i:${http[i]#*:}" -raddr "${raft[i]}" \
         --peers "$peers" --election-timeout "$range" --heartbeat 50 \
         --http-workers 400 --snapshot-log-bytes 8MiB "${flags[@]}" "${directory[i]}" \

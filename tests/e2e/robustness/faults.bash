@@ -136,15 +136,20 @@ delete_files() { # from a running server
 
 # ---- Operators ------------------------------------------------------------------
 
-transfer_to() { # server; the old leader hears late of the new one
-    links 'SLOW * (to == leader)'
+transfer_to() { # server
     request -XPOST "http://${http[leader]}/cluster/transfer" -d "{\"to\":\"node$1\"}"
-    links 0
 }
 
-transfer() { # each server in turn
+# Makes each server lead in turn. The old leader must not serve reads from its lease when
+# it hears late of the new one. So it is deafened at about the moment at which it tells
+# its successor to start an election.
+transfer() {
+    local delay
     for _ in 1 2 3; do
+        printf -v delay 0.%03d $((5 + RANDOM % 25))
+        { rest "$delay" && links 'CUT * (to == leader)' && rest 0.2 && links 0; } &
         transfer_to $((leader % 3 + 1))
+        wait $!
         await_cluster
         tell settle
     done

@@ -12,6 +12,19 @@ set -euo pipefail
 directory=$B/linear-mutants
 survivors=0
 
+# Some bugs show only if a fault hits within a few milliseconds, so try several runs.
+is_noticed() {
+    for _ in 1 2 3 4 5; do
+        RAFTD=$directory/raftd tests/e2e/robustness/robustness.sh linear 60 \
+            >"$directory/output" 2>&1 && continue
+        grep -m 1 'VIOLATION (history)' "$directory/output" && return 0
+        cat "$directory/output"
+        return 1
+    done
+    echo "  NOT NOTICED"
+    return 1
+}
+
 for mutant in "$@"; do
     rm -rf "$directory"
     mkdir -p "$directory"
@@ -21,13 +34,6 @@ for mutant in "$@"; do
     # shellcheck disable=SC2086
     $LINKER -o "$directory/raftd" "$directory/mutant.o" $SERVER
     echo "$(basename "$mutant" .mut): $(field "$mutant" says)"
-    if RAFTD=$directory/raftd tests/e2e/robustness/robustness.sh linear 60 \
-        >"$directory/output" 2>&1; then
-        survivors=$((survivors + 1))
-        echo "  NOT NOTICED"
-    elif ! grep -m 1 'VIOLATION (history)' "$directory/output"; then
-        survivors=$((survivors + 1))
-        cat "$directory/output"
-    fi
+    is_noticed || survivors=$((survivors + 1))
 done
 [[ $survivors == 0 ]]

@@ -4,9 +4,8 @@
  * faults into its clock, disk, network and name lookups.
  *
  * The environment gives the server's number (FAULTS_SERVER), the rate of its
- * clock in thousandths (FAULTS_CLOCK), the delay of a slow link to it
- * (FAULTS_DELAY_MS), and the file in which cluster.bash keeps the current
- * faults (FAULTS_FILE).
+ * clock in thousandths (FAULTS_CLOCK), and the file in which cluster.bash keeps
+ * the current faults (FAULTS_FILE).
  *
  * Killing the process acts as a power failure: written data stays in this
  * process until its file is synced or otherwise used. The library overrides the
@@ -45,6 +44,7 @@ enum {
     NS_PER_MS = 1000000,
     SYNC_MS = 10,
     SLOW_SYNCS = 60, /* a slow sync takes as long as so many normal ones */
+    SLOW_LINK_MS = 80,
     NARROW_BYTES_PER_MS = 1200,
     RECHECK_MS = 5
 };
@@ -58,7 +58,7 @@ struct faults {
 enum {
     NO_FAULT = '0',
     LINK_CUT = '1',    /* the receiver reads nothing */
-    LINK_SLOW = '2',   /* data arrives late */
+    LINK_SLOW = '2',   /* data arrives SLOW_LINK_MS late */
     LINK_NARROW = '3', /* each connection carries NARROW_BYTES_PER_MS */
     DISK_HUNG = '1',
     DISK_SLOW = '2',
@@ -77,7 +77,7 @@ enum {
 
 static unsigned self; /* from 0 */
 static const volatile struct faults *faults;
-static int64_t clock_thousandths, slow_link_ns;
+static int64_t clock_thousandths;
 
 static int64_t ns_of(const struct timespec *time)
 {
@@ -101,7 +101,6 @@ __attribute__((constructor)) static void start(void)
     }
     (void)close(file);
     clock_thousandths = atoi(getenv("FAULTS_CLOCK"));
-    slow_link_ns = (int64_t)atoi(getenv("FAULTS_DELAY_MS")) * NS_PER_MS;
 }
 
 /* ---- The clock ----------------------------------------------------------- */
@@ -287,7 +286,7 @@ static bool must_wait(int fd)
 
     /* The delay of a slow link begins when data has arrived. */
     if (link == LINK_SLOW && REAL(poll)(&data, 1, 0) == 0) {
-        next_read_ns[fd] = now_ns() + slow_link_ns;
+        next_read_ns[fd] = now_ns() + (int64_t)SLOW_LINK_MS * NS_PER_MS;
     }
     return link == LINK_CUT ||
            (link != NO_FAULT && now_ns() < next_read_ns[fd]);
@@ -299,7 +298,7 @@ static ssize_t account_for(int fd, ssize_t count)
     const char link = count > 0 ? link_of(fd) : NO_FAULT;
 
     if (link == LINK_SLOW) {
-        next_read_ns[fd] = now_ns() + slow_link_ns;
+        next_read_ns[fd] = now_ns() + (int64_t)SLOW_LINK_MS * NS_PER_MS;
     } else if (link == LINK_NARROW) {
         /* A receiver that was late may catch up a little, as it could from its
          * socket's buffer. */
