@@ -111,6 +111,10 @@ for release in $RELEASES; do
         solve_lab "$number" "$work/class/$release/lab$number-correct"
     done
 done
+# Labs 1 to 6 of dbca4186 have the same functions as those of b6aa2210, with newer names.
+# To save time they are not graded, but only compiled, as part of the joined lab 7 below.
+mkdir -p "$work/ungraded"
+mv "$work"/class/dbca4186/lab[1-6]-correct "$work/ungraded"
 mkdir "$work/class/dbca4186/lab0-correct"
 cp "$work/dbca4186/raft/figure2/figure2.c" "$work/class/dbca4186/lab0-correct"
 
@@ -141,7 +145,9 @@ done
 # Lab 7 continues from the folders of a release's labs 1 to 6.
 for release in $RELEASES; do
     use_release "$release"
-    FROM="$work/class/$release/lab[1-6]-correct" sh cmd/raftlab/lab.sh 7 "$work/lab7" >"$work/joined"
+    folders=$work/class/$release
+    [[ $release != dbca4186 ]] || folders=$work/ungraded
+    FROM="$folders/lab[1-6]-correct" sh cmd/raftlab/lab.sh 7 "$work/lab7" >"$work/joined"
     ! grep '<<<<<<<' "$work/joined" || fail "joining the labs of $release gives merge conflicts"
     objects=$(sed -n 's|^file \(.*\)\.c$|build/\1.o|p' "$work/lab7/lab.txt")
     # shellcheck disable=SC2086 # a list of targets
