@@ -12,7 +12,9 @@ set -euo pipefail
 directory=$B/linear-mutants
 survivors=0
 
-# Some bugs show only if a fault hits within a few milliseconds, so try several runs.
+# Some bugs show only if a fault hits within a few milliseconds. So inject only the two
+# faults that expose them, and try several runs.
+export FAULTS='transfer kill_all'
 is_noticed() {
     for _ in 1 2 3 4 5; do
         RAFTD=$directory/raftd tests/e2e/robustness/robustness.sh linear 60 \
