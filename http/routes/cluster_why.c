@@ -187,7 +187,12 @@ static void write_why(struct http_request *request, FILE *out,
         add_reason(report, no_rule, "not ready: %s",
                    error_explanation(view->not_ready_reason));
     }
-    if (view->cluster_id != 0 && view->raft.leader_id == RAFT_NO_SERVER) {
+    if (view->raft.awaits_refill) {
+        add_reason(report, VF_1,
+                   "this server has lost entries, so it votes only for a "
+                   "candidate whose log is from a later term than the loss");
+    } else if (view->cluster_id != 0 &&
+               view->raft.leader_id == RAFT_NO_SERVER) {
         explain_no_leader(report);
     } else if (!view->ready && view->cluster_id != 0 &&
                !view->directory_is_gone) {
@@ -200,11 +205,6 @@ static void write_why(struct http_request *request, FILE *out,
     if (view->damage_reason[0] != 0 &&
         strcmp(view->damage_reason, view->not_ready_reason) != 0) {
         add_reason(report, no_rule, "%s", view->damage_reason);
-    }
-    if (view->raft.awaits_refill) {
-        add_reason(report, VF_1,
-                   "this server has lost entries, so it votes only for a "
-                   "candidate whose log is from a later term than the loss");
     }
     if (view->disk_full_reason[0] != 0) {
         add_reason(report, no_rule, "writes that add data are refused: %s",
