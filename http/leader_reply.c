@@ -16,6 +16,18 @@ static size_t buffered_body_bytes(const struct leader_reply *reply)
     return reply->byte_count - reply->headers.bytes;
 }
 
+/* Returns true if the buffer holds the response up to its Content-Length, or
+ * headers that we will reject. */
+static bool has_whole_response(struct leader_reply *reply)
+{
+    const enum headers_state state = response_headers_parse(
+        (const char *)reply->bytes, reply->byte_count, &reply->headers);
+
+    return state == HEADERS_INVALID ||
+           (state == HEADERS_COMPLETE &&
+            buffered_body_bytes(reply) >= reply->headers.length);
+}
+
 bool leader_reply_read(struct leader_reply *reply, const struct http_conn *from)
 {
     ssize_t count = 1;
@@ -28,6 +40,9 @@ bool leader_reply_read(struct leader_reply *reply, const struct http_conn *from)
         count = http_conn_read(from, reply->bytes + reply->byte_count,
                                BUFFER_BYTES - reply->byte_count);
         reply->byte_count += count > 0 ? (size_t)count : 0;
+        if (from->keeps_alive && has_whole_response(reply)) {
+            break; /* the leader will not close the connection */
+        }
     }
     reply->bytes[reply->byte_count] = 0;
     if (count < 0 ||
@@ -36,9 +51,10 @@ bool leader_reply_read(struct leader_reply *reply, const struct http_conn *from)
         !reply->headers.has_length) {
         return false;
     }
-    return reply->byte_count == BUFFER_BYTES
-               ? reply->headers.length >= buffered_body_bytes(reply)
-               : reply->headers.length == buffered_body_bytes(reply);
+    reply->is_complete = reply->headers.length == buffered_body_bytes(reply);
+    return reply->is_complete ||
+           (reply->byte_count == BUFFER_BYTES &&
+            reply->headers.length > buffered_body_bytes(reply));
 }
 
 enum error_outcome leader_reply_outcome(const struct leader_reply *reply)
@@ -84,6 +100,7 @@ static bool stream_body(struct leader_reply *reply, struct http_conn *from,
            mg_write(request->connection, chunk, (size_t)count) == count) {
         left -= (size_t)count;
         if (left == 0) {
+            reply->is_complete = true;
             return true;
         }
         chunk = reply->bytes;
@@ -97,7 +114,7 @@ int leader_reply_relay(struct leader_reply *reply, struct http_conn *from,
                        struct http_request *request)
 {
     const struct response_headers *headers = &reply->headers;
-    const bool is_whole = headers->length == buffered_body_bytes(reply);
+    const bool is_whole = reply->is_complete;
     struct http_response response = {
         .status = headers->status,
         .content_type = headers->type[0] != 0 ? headers->type : NULL,

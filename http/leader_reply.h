@@ -23,6 +23,7 @@ struct leader_reply {
      * NUL. The caller frees it. */
     uint8_t *bytes;
     size_t byte_count;
+    bool is_complete; /* nothing of the response is left to read */
 };
 
 /* Reads a response, or the start of a large one, into *reply, which must be

@@ -9,12 +9,15 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "http/https/conn_pool.h"
 #include "http/https/relay_connection.h"
 #include "net/replica/threads.h"
 
 enum {
     /* The relay holds this many more connections than there are workers. */
     SPARE_CONNECTIONS = 64,
+    /* Each new client may cost a handshake, which delays all other clients. */
+    MAX_ACCEPTS_PER_POLL = 16,
     POLL_MS = 100,
     LINGER_MS = 1000,
     STOP_MS = 100,
@@ -54,7 +57,9 @@ struct relay {
 uint32_t relay_max_descriptors(uint32_t worker_count)
 {
     /* The port, the wake-up pipe, and a client that replaces another. */
-    return 2 * (worker_count + SPARE_CONNECTIONS) + 4;
+    const uint32_t own = 4;
+
+    return 2 * (worker_count + SPARE_CONNECTIONS) + own + CONN_POOL_MAX_IDLE;
 }
 
 /* ---- Slow clients -------------------------------------------------------- */
@@ -227,8 +232,8 @@ static void handle_events(struct relay *relay)
               now);
     }
     remove_finished(relay, now);
-    while (has_clients && can_accept(relay, now)) {
-        has_clients = accept_client(relay, now);
+    for (int i = 0; i < MAX_ACCEPTS_PER_POLL && has_clients; i++) {
+        has_clients = can_accept(relay, now) && accept_client(relay, now);
     }
 }
 
@@ -248,6 +253,7 @@ static void *relay_main(void *self)
         }
         if (https != NULL) {
             https->refresh(https);
+            conn_pool_expire(relay->http->conn_pool, net_clock_ns());
         }
     }
     return NULL;
@@ -269,8 +275,9 @@ struct relay *relay_create(struct http *http, const struct net_address *address)
     relay->max = http->settings.worker_count + SPARE_CONNECTIONS;
     relay->connections = calloc(relay->max, sizeof(struct relay_connection *));
     relay->polled = calloc(OWN_ENTRIES + 2 * relay->max, sizeof(struct pollfd));
+    http->conn_pool = conn_pool_create(HTTP_IDLE_WHEN_FULL_MS / 2);
     if (relay->connections != NULL && relay->polled != NULL &&
-        greeting_create_secret(&relay->secret) &&
+        http->conn_pool != NULL && greeting_create_secret(&relay->secret) &&
         net_wake_open(&relay->wake) == 0) {
         relay->listen_fd = net_listen_on(address);
     }
@@ -331,6 +338,7 @@ void relay_destroy(struct relay *relay)
         net_wake_write(&relay->wake);
         (void)pthread_join(relay->thread, NULL);
     }
+    conn_pool_destroy(relay->http->conn_pool);
     net_wake_close(&relay->wake);
     free(relay->connections);
     free(relay->polled);

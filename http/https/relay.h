@@ -28,8 +28,8 @@
  * workers may need. */
 uint32_t relay_max_descriptors(uint32_t worker_count);
 
-/* Listens on `address`, and sets http->port. Returns NULL with errno set on
- * failure. Free the result with relay_destroy(). */
+/* Listens on `address`, and sets http->port and http->conn_pool. Returns NULL
+ * with errno set on failure. Free the result with relay_destroy(). */
 struct relay *relay_create(struct http *http,
                            const struct net_address *address);
 

@@ -8,6 +8,7 @@
 #include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/socket.h>
 
 struct tls_session {
     SSL *ssl;
@@ -16,6 +17,7 @@ struct tls_session {
      * sends an endless series of key updates would keep that call from
      * returning, and stall all other clients of the relay. */
     bool may_read;
+    bool awaits_hello; /* we are the server, and have read nothing yet */
     bool is_at_end, has_failed;
     char error[STREAM_ERROR_BYTES];
 };
@@ -43,13 +45,27 @@ static int bio_result(BIO *bio, ptrdiff_t result)
     return result < 0 ? -1 : (int)result;
 }
 
+static bool has_hung_up(const struct tls_session *session)
+{
+    char next;
+
+    return recv(session->socket.fd, &next, 1, MSG_PEEK) == 0;
+}
+
 static int bio_read(BIO *bio, char *to, int max)
 {
     struct tls_session *session = BIO_get_data(bio);
-    const ptrdiff_t result =
-        session->may_read ? stream_receive(&session->socket, to, (size_t)max)
-                          : STREAM_WANTS_READ;
+    ptrdiff_t result = session->may_read
+                           ? stream_receive(&session->socket, to, (size_t)max)
+                           : STREAM_WANTS_READ;
 
+    /* Answering a client's hello is the expensive step. If an overloaded server
+     * did that for clients that have already given up, their retries would keep
+     * it overloaded. */
+    if (result > 0 && session->awaits_hello) {
+        session->awaits_hello = false;
+        result = has_hung_up(session) ? STREAM_FAILED : result;
+    }
     session->may_read = false;
     session->is_at_end = session->is_at_end || result == 0;
     return bio_result(bio, result);
@@ -247,6 +263,7 @@ struct tls_session *tls_session_open(SSL_CTX *context, int fd, const char *host)
         SSL_set_connect_state(session->ssl);
     } else {
         SSL_set_accept_state(session->ssl);
+        session->awaits_hello = true;
     }
     return session;
 }

@@ -102,20 +102,29 @@ struct handshake {
     char client_error[STREAM_ERROR_BYTES], server_error[STREAM_ERROR_BYTES];
 };
 
-static struct handshake shake_hands(struct https *client_side, const char *host,
-                                    struct https *server_side)
+static void start_pair(struct stream *client, struct https *client_side,
+                       const char *host, struct stream *server,
+                       struct https *server_side)
 {
-    struct handshake result;
-    ptrdiff_t at_client = STREAM_WANTS_READ, at_server = STREAM_WANTS_READ;
     int fds[2];
 
     assert_int_equal(socketpair(AF_UNIX, SOCK_STREAM, 0, fds), 0);
     assert_int_equal(fcntl(fds[0], F_SETFL, O_NONBLOCK), 0);
     assert_int_equal(fcntl(fds[1], F_SETFL, O_NONBLOCK), 0);
-    struct stream client = {.fd = fds[0]}, server = {.fd = fds[1]};
+    *client = (struct stream){.fd = fds[0]};
+    *server = (struct stream){.fd = fds[1]};
+    assert_true(stream_start_tls(client, client_side, host));
+    assert_true(stream_start_tls(server, server_side, NULL));
+}
 
-    assert_true(stream_start_tls(&client, client_side, host));
-    assert_true(stream_start_tls(&server, server_side, NULL));
+static struct handshake shake_hands(struct https *client_side, const char *host,
+                                    struct https *server_side)
+{
+    struct handshake result;
+    ptrdiff_t at_client = STREAM_WANTS_READ, at_server = STREAM_WANTS_READ;
+    struct stream client, server;
+
+    start_pair(&client, client_side, host, &server, server_side);
     for (int round = 0;
          round < 10 && at_client != STREAM_FAILED && at_server != STREAM_FAILED;
          round++) {
@@ -213,6 +222,23 @@ TEST(a_server_knows_only_clients_that_its_authority_signed)
     result = connect_with(pki_files("stranger"), "localhost", server);
     assert_true(!result.succeeded && !result.server_knows_client);
     assert_contains(result.server_error, "certificate rejected");
+}
+
+TEST(a_server_does_not_answer_the_hello_of_a_client_that_has_left)
+{
+    struct https *https = pki_load(pki_files("server"));
+    struct stream client, server;
+    char byte;
+
+    start_pair(&client, https, "localhost", &server, https);
+    assert_int_equal(stream_handshake(&client), STREAM_WANTS_READ);
+    assert_int_equal(shutdown(client.fd, SHUT_WR), 0);
+    assert_int_equal(stream_handshake(&server), STREAM_FAILED);
+    assert_string_equal(stream_error(&server), "");
+    assert_int_equal(recv(client.fd, &byte, 1, 0), -1);
+    stream_close(&client);
+    stream_close(&server);
+    certificates_free(https);
 }
 
 /* ---- Reloading ----------------------------------------------------------- */

@@ -2,10 +2,13 @@
  *
  * test_https_clients.c - tests that forwarding, redirects and raftctl keep the
  * client's scheme, and check the other server's certificate. */
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "cmd/raftctl/ctl.h"
+#include "http/https/conn_pool.h"
+#include "http/leader_reply.h"
 #include "tests/unit/http/http_pair.h"
 #include "tests/unit/https/https_fixture.h"
 
@@ -70,9 +73,118 @@ HTTPS_TEST(nothing_is_forwarded_to_a_leader_with_the_wrong_certificate)
 
         f->http->leader_wait_ms = 0;
         assert_like(https_exchange(f->port, https_client(NULL), put_a),
-                    "HTTP/1.1 500 *Raft-Outcome: not-executed*");
+                    "HTTP/1.1 500 *not-executed*certificate rejected*");
         t_u64_eq(http_fixture_hash(leader), hash);
     }
+}
+
+/* ---- Reusing connections ------------------------------------------------- */
+
+enum { AN_HOUR_MS = 3600 * 1000 };
+
+static struct http_conn open_pooled(struct conn_pool *pool, uint16_t port)
+{
+    struct http_conn conn = https_connect(port, https_client(NULL));
+
+    http_conn_close(&conn); /* only its settings are needed */
+    assert_true(conn_pool_take(pool, &conn, https_address(port)) ||
+                http_conn_open(&conn, https_address(port)));
+    return conn;
+}
+
+/* Sends one request on a pooled connection, and returns that connection's local
+ * port. */
+static uint16_t request_through(struct conn_pool *pool, uint16_t port)
+{
+    struct http_conn conn = open_pooled(pool, port);
+    const uint16_t local_port = net_local_port(conn.stream.fd);
+    struct leader_reply reply = {0};
+
+    assert_true(http_conn_send_request(
+        &conn, "", 0, "GET /livez HTTP/1.1\r\nHost: localhost\r\n"));
+    assert_true(leader_reply_read(&reply, &conn) && reply.is_complete);
+    assert_int_equal(reply.headers.status, 200);
+    free(reply.bytes);
+    conn_pool_put(pool, &conn, https_address(port));
+    return local_port;
+}
+
+HTTPS_TEST(an_idle_connection_is_reused_for_its_own_server_until_it_expires)
+{
+    struct conn_pool *pool = conn_pool_create(AN_HOUR_MS);
+    struct http_fixture *one = https_start("server", usual);
+    struct http_fixture *other = https_start("server", usual);
+    const uint16_t local_port = request_through(pool, one->port);
+
+    (void)request_through(pool, other->port);
+    assert_int_equal(atomic_load(&other->http->connections), 1);
+    assert_int_equal(request_through(pool, one->port), local_port);
+    conn_pool_expire(pool, net_clock_ns() + AN_HOUR_MS * NS_PER_MS);
+    http_fixture_await_idle(one, 0);
+    http_fixture_await_idle(other, 0);
+    conn_pool_destroy(pool);
+}
+
+HTTPS_TEST(a_connection_that_the_server_has_closed_is_not_reused)
+{
+    struct conn_pool *pool = conn_pool_create(AN_HOUR_MS);
+    struct http_fixture *f = https_start("server", usual);
+    struct http_conn conn = open_pooled(pool, f->port);
+    struct pollfd closed = {.fd = conn.stream.fd, .events = POLLIN};
+
+    assert_int_equal(shutdown(conn.stream.fd, SHUT_WR), 0);
+    assert_int_equal(poll(&closed, 1, HTTP_TEST_TIMEOUT_MS), 1);
+    conn_pool_put(pool, &conn, https_address(f->port));
+    (void)request_through(pool, f->port);
+    conn_pool_destroy(pool);
+}
+
+static struct tls_session *(*open_session)(struct https *, int, const char *);
+static atomic_uint outgoing_handshakes;
+
+static struct tls_session *count_and_open(struct https *https, int fd,
+                                          const char *host)
+{
+    outgoing_handshakes += host != NULL;
+    return open_session(https, fd, host);
+}
+
+/* A slow machine needs more attempts, because idle connections expire. */
+HTTPS_TEST(a_follower_reuses_its_connection_and_then_frees_the_leaders_worker)
+{
+    struct http_fixture *leader = https_start("server", usual);
+    struct http_fixture *f = start_follower(leader, usual);
+    struct https *https = f->http->settings.https;
+    struct https *client = https_client(NULL);
+    unsigned requests = 0;
+
+    open_session = https->open;
+    https->open = count_and_open;
+    while (outgoing_handshakes == requests) {
+        assert_true(++requests < 100);
+        assert_like(https_exchange(f->port, client, put_a), "* 200 *true*");
+    }
+    http_fixture_await_idle(leader, 0);
+}
+
+/* For HEAD, the follower leaves most of a large response unread. */
+HTTPS_TEST(a_connection_with_an_unread_response_is_not_reused)
+{
+    static char value[500000 + 1];
+    struct http_fixture *leader = https_start("server", usual);
+    struct http_fixture *f = start_follower(leader, usual);
+    struct https *client = https_client(NULL);
+
+    memset(value, 'v', sizeof(value) - 1);
+    http_fixture_put(leader, "a", value, sizeof(value) - 1, KV_TEXT);
+    assert_like(
+        https_exchange(f->port, client, "HEAD /v1/kv/a?raw" LAST_HEADERS),
+        "HTTP/1.1 200 *");
+    const char *response =
+        https_exchange(f->port, client, "GET /v1/kv/a?raw" LAST_HEADERS);
+
+    assert_int_equal(strcmp(strrchr(response, '\n') + 1, value), 0);
+    assert_like(https_exchange(f->port, client, put_a), "* 200 *true*");
 }
 
 /* ---- raftctl ------------------------------------------------------------- */
