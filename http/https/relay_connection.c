@@ -7,7 +7,12 @@
 #include <stdio.h>
 #include <string.h>
 
-enum { TLS_HANDSHAKE_BYTE = 22 }; /* the first byte that a TLS client sends */
+enum {
+    TLS_HANDSHAKE_BYTE = 22, /* the first byte that a TLS client sends */
+    /* With only one, a large transfer would wait for all other clients after
+     * every buffer. */
+    MAX_BUFFERS_PER_TURN = 16
+};
 
 /* ---- One direction ------------------------------------------------------- */
 
@@ -178,7 +183,15 @@ void relay_connection_attach(struct relay_connection *c, int server_fd,
 
 /* ---- Copying ------------------------------------------------------------- */
 
-static void copy_requests(struct relay_connection *c)
+/* A read that filled the buffer has probably left more to read. */
+static bool expects_more(const struct relay_flow *flow, enum progress progress)
+{
+    return progress == MOVED && flow->end == sizeof(flow->bytes);
+}
+
+/* These two copy one buffer, and return true if another is likely to follow. */
+
+static bool copy_requests(struct relay_connection *c)
 {
     const enum progress progress = copy(&c->requests, &c->client, &c->server);
 
@@ -189,6 +202,23 @@ static void copy_requests(struct relay_connection *c)
         (void)shutdown(c->server.fd, SHUT_WR);
         stop(&c->requests);
     }
+    return expects_more(&c->requests, progress);
+}
+
+static bool copy_responses(struct relay_connection *c, uint64_t now)
+{
+    const enum progress progress = copy(&c->responses, &c->server, &c->client);
+
+    if (progress == TARGET_FAILED) {
+        relay_connection_close(c);
+    } else if (progress == SOURCE_ENDED || progress == SOURCE_FAILED) {
+        begin_lingering(c, now);
+    } else if (c->responses.start == c->responses.end) {
+        c->waiting_since_ns = 0;
+    } else if (c->waiting_since_ns == 0) {
+        c->waiting_since_ns = now;
+    }
+    return expects_more(&c->responses, progress);
 }
 
 void relay_connection_continue_requests(struct relay_connection *c,
@@ -202,7 +232,8 @@ void relay_connection_continue_requests(struct relay_connection *c,
         read_first_request(c, now);
         break;
     case RELAY_COPYING:
-        copy_requests(c);
+        for (int i = 0; i < MAX_BUFFERS_PER_TURN && copy_requests(c); i++) {
+        }
         break;
     case RELAY_LINGERING:
         discard_input(c);
@@ -216,18 +247,9 @@ void relay_connection_continue_requests(struct relay_connection *c,
 void relay_connection_continue_responses(struct relay_connection *c,
                                          uint64_t now)
 {
-    if (c->state != RELAY_COPYING) {
-        return;
-    }
-    const enum progress progress = copy(&c->responses, &c->server, &c->client);
+    bool has_more = c->state == RELAY_COPYING;
 
-    if (progress == TARGET_FAILED) {
-        relay_connection_close(c);
-    } else if (progress == SOURCE_ENDED || progress == SOURCE_FAILED) {
-        begin_lingering(c, now);
-    } else if (c->responses.start == c->responses.end) {
-        c->waiting_since_ns = 0;
-    } else if (c->waiting_since_ns == 0) {
-        c->waiting_since_ns = now;
+    for (int i = 0; i < MAX_BUFFERS_PER_TURN && has_more; i++) {
+        has_more = copy_responses(c, now);
     }
 }

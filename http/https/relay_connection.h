@@ -55,7 +55,7 @@ void relay_connection_init(struct relay_connection *c, int client_fd,
                            struct https *https, uint64_t now);
 
 /* Each continues one flow, once its `wait` is over or it `is_ready`. One call
- * moves at most one buffer, so that no client can monopolize the thread. */
+ * moves only a few buffers, so that no client can monopolize the thread. */
 void relay_connection_continue_requests(struct relay_connection *c,
                                         uint64_t now);
 void relay_connection_continue_responses(struct relay_connection *c,
