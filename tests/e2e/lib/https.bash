@@ -24,15 +24,17 @@ use_certificate() { # name
     tls=(--tls-cert "$work/$1.pem" --tls-key "$work/$1.key" --tls-ca "$work/ca.pem")
 }
 
-# Replaces the function of e2e.bash, which speaks only plain HTTP over IPv4. The URL
-# must be the last argument.
+# Replaces the function of e2e.bash, which speaks only plain HTTP over IPv4.
 request() { # arguments of curl
-    local url=${!#}
-    : >"$work/body"
-    status=$(curl -gs -m $((60 * PATIENCE)) -D "$work/head" -o "$work/body" \
-        -w '%{http_code}' ${authorization:+-H "${authorization%$'\r\n'}"} \
-        "${curl_flags[@]}" "${@:1:$#-1}" "${url/#http:/$scheme:}") || true
-    head=$(tr -d '\r' <"$work/head") body=$(tr -d '\0' <"$work/body")
+    local answer
+    answer=$(curl -gsi -m $((60 * PATIENCE)) -H Expect: "${curl_flags[@]}" \
+        ${authorization:+-H "${authorization%$'\r\n'}"} "${@/#http:/$scheme:}") || answer=''
+    while [[ $answer == 'HTTP/1.1 307'*$'\r\n\r\nHTTP/1.1 '* ]]; do # with -L
+        answer=${answer#*$'\r\n\r\n'}
+    done
+    status=${answer:9:3} status=${status:-000}
+    head=${answer%%$'\r\n\r'*} head=${head//$'\r'/}
+    body=${answer#*$'\r\n\r'} body=${body#$'\n'}
 }
 
 # Moves a node's two addresses to ::1.

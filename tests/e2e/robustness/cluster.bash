@@ -5,6 +5,11 @@
 # cluster.bash - runs the three servers and the clients of robustness.sh, and controls
 # the faults that preload.c injects. Source e2e.bash first.
 
+# network.bash changes these for a run over HTTPS.
+ca_file=''      # for the clients
+tls=()          # the servers' flags for HTTPS
+namespace_of=() # for each server, a process in its network namespace
+
 # ---- The clients --------------------------------------------------------------
 
 CLIENT_TOKEN=token-of-the-clients ADMIN_TOKEN=token-of-the-operator
@@ -13,7 +18,7 @@ authorization="Authorization: Bearer $ADMIN_TOKEN"$'\r\n'
 start_clients() {
     mkfifo "$work/commands" "$work/answers"
     "$B/robustness" "$SEED" "${http[1]},${http[2]},${http[3]}" "$CLIENT_TOKEN" \
-        "$work/requests" <"$work/commands" 2>&1 >"$work/answers" | tee "$work/report" &
+        "$work/requests" ${ca_file:+"$ca_file"} <"$work/commands" 2>&1 >"$work/answers" | tee "$work/report" &
     clients=$!
     exec 6>"$work/commands" 7<"$work/answers"
 }
@@ -110,12 +115,13 @@ prepare_servers() {
 
 # The clock rates differ by less than the 10% that a lease allows.
 start() { # server
-    local i=$1 flags=(--lab) clock=$((RANDOM % 2 ? 955 : 1045))
+    local i=$1 flags=(--lab) enter=() clock=$((RANDOM % 2 ? 955 : 1045))
     local range=${election_timeouts[RANDOM % ${#election_timeouts[@]}]}
     longest_timeout[i]=${range#*-}
-    [[ $mode == lab ]] || flags=(--secrets "$work/secrets$i")
-    LD_PRELOAD=$(cd "$B" && pwd)/faults.so FAULTS_SERVER=$i FAULTS_CLOCK=$clock \
-        "$RAFTD" -id "node$i" -haddr "server$i:${http[i]#*:}" -raddr "${raft[i]}" \
+    [[ $mode == lab ]] || flags=(--secrets "$work/secrets$i" "${tls[@]}")
+    [[ -z ${namespace_of[i]:-} ]] || enter=(nsenter --net --target "${namespace_of[i]}")
+    LD_PRELOAD=$(cd "$B" && pwd)/faults.so FAULTS_SERVER=$i FAULTS_CLOCK=$clock "${enter[@]}" \
+        "$RAFTD" -id "node$i" -haddr "server$i:${http[i]##*:}" -raddr "${raft[i]}" \
         --peers "$peers" --election-timeout "$range" --heartbeat 50 \
         --http-workers 400 --snapshot-log-bytes 8MiB "${flags[@]}" "${directory[i]}" \
         </dev/null 2>>"${log[i]}" 6>&- 7<&- &

@@ -12,9 +12,10 @@
  * functions that raft/storage/file_ops_posix.c and flush.c call.
  *
  * Server N has the name "serverN" and the address 127.0.0.1N, from which it
- * also connects. Network faults make the receiver wait before it reads, so data
- * arrives late but is never lost. They affect both the Raft and the HTTP
- * connections between servers, and no connection of a client.
+ * also connects. If FAULTS_IPV6_PREFIX is set, its address is that prefix
+ * followed by N instead. Network faults make the receiver wait before it reads,
+ * so data arrives late but is never lost. They affect both the Raft and the
+ * HTTP connections between servers, and no connection of a client.
  */
 #define _GNU_SOURCE /* RTLD_NEXT */
 #include <arpa/inet.h>
@@ -78,6 +79,7 @@ enum {
 static unsigned self; /* from 0 */
 static const volatile struct faults *faults;
 static int64_t clock_thousandths;
+static const char *ipv6_prefix; /* NULL on IPv4 */
 
 static int64_t ns_of(const struct timespec *time)
 {
@@ -101,6 +103,7 @@ __attribute__((constructor)) static void start(void)
     }
     (void)close(file);
     clock_thousandths = atoi(getenv("FAULTS_CLOCK"));
+    ipv6_prefix = getenv("FAULTS_IPV6_PREFIX");
 }
 
 /* ---- The clock ----------------------------------------------------------- */
@@ -222,14 +225,16 @@ int getaddrinfo(const char *host, const char *port,
                 const struct addrinfo *hints, struct addrinfo **list)
 {
     struct addrinfo numeric = hints != NULL ? *hints : (struct addrinfo){0};
-    char address[INET_ADDRSTRLEN];
+    char address[INET6_ADDRSTRLEN];
 
     if (host != NULL && strncmp(host, "server", 6) == 0 &&
         (numeric.ai_flags & AI_NUMERICHOST) == 0) {
         if (faults->names == NAMES_FAIL) {
             return EAI_AGAIN;
         }
-        (void)snprintf(address, sizeof(address), "127.0.0.1%c", host[6]);
+        (void)snprintf(address, sizeof(address), "%s%c",
+                       ipv6_prefix != NULL ? ipv6_prefix : "127.0.0.1",
+                       host[6]);
         host = address;
     }
     numeric.ai_flags |= AI_NUMERICHOST;
@@ -254,15 +259,23 @@ static int64_t now_ns(void)
  * none. */
 static unsigned peer_of(int socket)
 {
-    struct sockaddr_in peer = {0};
+    union {
+        struct sockaddr any;
+        struct sockaddr_in v4;
+        struct sockaddr_in6 v6;
+    } peer = {.v6 = {0}};
     socklen_t bytes = sizeof(peer);
     const int error = errno;
 
-    (void)getpeername(socket, (struct sockaddr *)&peer, &bytes);
+    (void)getpeername(socket, &peer.any, &bytes);
     errno = error;
-    const unsigned server = ntohl(peer.sin_addr.s_addr) - FIRST_ADDRESS;
+    const unsigned server = peer.any.sa_family == AF_INET6
+                                ? peer.v6.sin6_addr.s6_addr[15] - 1U
+                            : peer.any.sa_family == AF_INET
+                                ? ntohl(peer.v4.sin_addr.s_addr) - FIRST_ADDRESS
+                                : SERVERS;
 
-    return peer.sin_family == AF_INET && server < SERVERS ? server : SERVERS;
+    return server < SERVERS ? server : SERVERS;
 }
 
 /* Returns the state of the link on which a descriptor receives. */
@@ -339,15 +352,34 @@ int select(int count, fd_set *readable, fd_set *writable, fd_set *except,
     return REAL(select)(count, readable, writable, except, timeout);
 }
 
+/* The HTTPS relay waits for many sockets, and can be woken early too. */
+static int poll_many(struct pollfd *fds, nfds_t count, int timeout_ms)
+{
+    for (nfds_t i = 0; i < count; i++) {
+        if (fds[i].events == POLLIN && must_wait(fds[i].fd)) {
+            fds[i].fd = -2 - fds[i].fd; /* poll() ignores a negative one */
+            timeout_ms = timeout_ms == 0 ? 0 : RECHECK_MS;
+        }
+    }
+    const int ready = REAL(poll)(fds, count, timeout_ms);
+
+    for (nfds_t i = 0; i < count; i++) {
+        fds[i].fd = fds[i].fd < -1 ? -2 - fds[i].fd : fds[i].fd;
+    }
+    return ready;
+}
+
 /* An HTTP worker waits with poll(), for one socket. A cut that begins during
  * the wait must hold back the data too. */
 int poll(struct pollfd *fds, nfds_t count, int timeout_ms)
 {
+    if (count > 1) {
+        return poll_many(fds, count, timeout_ms);
+    }
     const int64_t until_ns = now_ns() + (int64_t)timeout_ms * NS_PER_MS;
     const int ready = REAL(poll)(fds, count, timeout_ms);
 
-    while (ready == 1 && count == 1 && (fds->revents & POLLIN) != 0 &&
-           must_wait(fds->fd)) {
+    while (ready == 1 && (fds->revents & POLLIN) != 0 && must_wait(fds->fd)) {
         if (timeout_ms >= 0 && now_ns() >= until_ns) {
             fds->revents = 0;
             return 0;
@@ -377,8 +409,12 @@ int connect(int socket, const struct sockaddr *to, socklen_t bytes)
     const struct sockaddr_in from = {
         .sin_family = AF_INET, .sin_addr.s_addr = htonl(FIRST_ADDRESS + self)};
 
-    if (to->sa_family == AF_INET) {
+    /* On IPv6, the only IPv4 connections are those from the relay to its own
+     * server. */
+    if (to->sa_family == AF_INET && ipv6_prefix == NULL) {
         (void)bind(socket, (const struct sockaddr *)&from, sizeof(from));
+        limit_buffers(socket);
+    } else if (to->sa_family == AF_INET6) {
         limit_buffers(socket);
     }
     return REAL(connect)(socket, to, bytes);

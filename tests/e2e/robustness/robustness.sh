@@ -9,12 +9,21 @@
 #
 # A run injects every fault once. It then picks faults at random until SECONDS have passed.
 # SEED determines all random choices, but the servers' timing still varies between runs.
-# Environment: SEED, FAULTS (the names of the faults to inject), RAFTD, B.
+# Environment: SEED, FAULTS (the names of the faults to inject), NETWORK (see below),
+# RAFTD, B.
+
+# NETWORK=https-ipv6 starts over in a new network namespace, which network.bash fills.
+case ${NETWORK:=loopback} in
+loopback | own-namespace) ;;
+https-ipv6) NETWORK=own-namespace exec unshare --map-root-user --net "$0" "$@" ;;
+*) echo "robustness: NETWORK must be loopback or https-ipv6" >&2 && exit 2 ;;
+esac
 # shellcheck source-path=SCRIPTDIR
 . "$(dirname "$0")/../lib/e2e.bash"
 . "$(dirname "$0")/cluster.bash"
 . "$(dirname "$0")/faults.bash"
 . "$(dirname "$0")/checks.bash"
+[[ $NETWORK == loopback ]] || . "$(dirname "$0")/network.bash"
 
 workloads=(registers transactions) faults=("${basic_faults[@]}")
 if [[ ${1:-} == linear ]]; then
@@ -46,6 +55,7 @@ explain_history() {
 has_enough() { tell enough && ((answer == 1)); }
 
 prepare_servers
+[[ $NETWORK == loopback ]] || create_network
 start_clients
 for i in 1 2 3; do start "$i"; done
 await_cluster
@@ -61,6 +71,7 @@ for ((count = 0; count < ${#faults[@]} || SECONDS < until; count++)); do
 done
 
 wait_until 20 has_enough || true # the report says what is missing
+[[ $NETWORK == loopback ]] || check_capture
 end_clients
 explain_history
 echo "$count faults, $(cat "${log[@]}" | grep -c 'became leader') leaders," \

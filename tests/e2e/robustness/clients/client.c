@@ -14,11 +14,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "cmd/raftbench/http_message.h"
 #include "cmd/raftbench/target.h"
 #include "cmd/raftsim/cluster/sim_memory.h"
+#include "http/https/certificates.h"
 #include "tests/e2e/robustness/clients/threads.h"
 
 enum {
@@ -33,14 +33,21 @@ enum {
 static struct targets servers;
 static uint64_t run_seed;
 static const char *run_token;
+static struct https *https; /* NULL for plain HTTP */
 
-bool clients_configure(uint64_t seed, const char *addresses, const char *token)
+bool clients_configure(uint64_t seed, const char *addresses, const char *token,
+                       const char *ca_file)
 {
-    char error[TARGET_ERROR_BYTES] = "three servers are needed";
+    const struct certificate_files files = {.authority = ca_file};
+    char error[CERTIFICATES_ERROR_BYTES] = "three servers are needed";
 
     run_seed = seed;
     run_token = token;
-    if (targets_add_list(&servers, addresses, error) &&
+    /* With HTTPS, the servers are in network namespaces of their own. */
+    servers.allow_remote = ca_file != NULL;
+    https = ca_file != NULL ? certificates_load(&files, error) : NULL;
+    if ((ca_file == NULL || https != NULL) &&
+        targets_add_list(&servers, addresses, error) &&
         servers.count == SERVERS) {
         return true;
     }
@@ -58,15 +65,12 @@ void client_init(struct client *client, unsigned server)
                               .server = server,
                               .timeout_ms = DEFAULT_TIMEOUT_MS,
                               .random = {run_seed << 32 | number},
-                              .fd = -1};
+                              .stream.fd = -1};
 }
 
 static void disconnect(struct client *client)
 {
-    if (client->fd >= 0) {
-        (void)close(client->fd);
-        client->fd = -1;
-    }
+    stream_close(&client->stream);
 }
 
 void client_close(struct client *client)
@@ -98,9 +102,32 @@ struct request request_of(const char *method, const char *body,
 
 static bool wait_for(const struct client *client, short events, uint32_t ms)
 {
-    struct pollfd wanted = {.fd = client->fd, .events = events};
+    struct pollfd wanted = {.fd = client->stream.fd, .events = events};
 
     return poll(&wanted, 1, (int)ms) > 0;
+}
+
+/* Waits after the stream has returned the negative `result`. Returns true if
+ * the operation should be repeated. */
+static bool wait_to_retry(const struct client *client, ptrdiff_t result)
+{
+    return result != STREAM_FAILED &&
+           wait_for(client, stream_poll_event(result), client->timeout_ms);
+}
+
+static bool start_tls(struct client *client)
+{
+    struct endpoint server;
+    ptrdiff_t result;
+
+    (void)address_parse(servers.items[client->server].host, &server);
+    if (!stream_start_tls(&client->stream, https, server.host)) {
+        return false;
+    }
+    do {
+        result = stream_handshake(&client->stream);
+    } while (result < 0 && wait_to_retry(client, result));
+    return result > 0;
 }
 
 static bool connect_to_server(struct client *client)
@@ -110,30 +137,30 @@ static bool connect_to_server(struct client *client)
     int error = 0;
     socklen_t error_bytes = sizeof(error);
 
-    client->fd = socket(to->any.sa_family, SOCK_STREAM, 0);
+    client->stream.fd = socket(to->any.sa_family, SOCK_STREAM, 0);
     client->connected_to = client->server;
-    (void)setsockopt(client->fd, IPPROTO_TCP, TCP_NODELAY, &yes, sizeof(yes));
-    (void)setsockopt(client->fd, IPPROTO_TCP, TCP_MAXSEG, &segment,
+    (void)setsockopt(client->stream.fd, IPPROTO_TCP, TCP_NODELAY, &yes,
+                     sizeof(yes));
+    (void)setsockopt(client->stream.fd, IPPROTO_TCP, TCP_MAXSEG, &segment,
                      sizeof(segment));
-    return fcntl(client->fd, F_SETFL, O_NONBLOCK) == 0 &&
-           (connect(client->fd, &to->any, to->length) == 0 ||
+    return fcntl(client->stream.fd, F_SETFL, O_NONBLOCK) == 0 &&
+           (connect(client->stream.fd, &to->any, to->length) == 0 ||
             errno == EINPROGRESS) &&
            wait_for(client, POLLOUT, client->timeout_ms) &&
-           getsockopt(client->fd, SOL_SOCKET, SO_ERROR, &error, &error_bytes) ==
-               0 &&
-           error == 0;
+           getsockopt(client->stream.fd, SOL_SOCKET, SO_ERROR, &error,
+                      &error_bytes) == 0 &&
+           error == 0 && (https == NULL || start_tls(client));
 }
 
 static bool send_text(const struct client *client, const char *text)
 {
     for (size_t left = strlen(text); left > 0;) {
-        const ssize_t sent = send(client->fd, text, left, 0);
+        const ptrdiff_t sent = stream_send(&client->stream, text, left);
 
         if (sent > 0) {
             text += sent;
             left -= (size_t)sent;
-        } else if (errno != EAGAIN ||
-                   !wait_for(client, POLLOUT, client->timeout_ms)) {
+        } else if (!wait_to_retry(client, sent)) {
             return false;
         }
     }
@@ -154,7 +181,7 @@ void client_send(struct client *client, const struct request *request)
     if (client->connected_to != client->server || client_has_reply(client, 0)) {
         disconnect(client);
     }
-    if (client->fd < 0 && !connect_to_server(client)) {
+    if (client->stream.fd < 0 && !connect_to_server(client)) {
         disconnect(client);
         return;
     }
@@ -176,7 +203,7 @@ void client_send(struct client *client, const struct request *request)
 
 bool client_has_reply(const struct client *client, uint32_t ms)
 {
-    return client->fd < 0 || wait_for(client, POLLIN, ms);
+    return client->stream.fd < 0 || wait_for(client, POLLIN, ms);
 }
 
 /* Returns false if no complete response arrives. The timeout applies to each
@@ -191,12 +218,12 @@ static bool read_response(struct client *client, struct response *response)
             client->capacity = 2 * client->capacity + 4096;
             client->buffer = sim_realloc(client->buffer, client->capacity);
         }
-        if (!wait_for(client, POLLIN, client->timeout_ms)) {
-            return false;
-        }
-        const ssize_t got = recv(client->fd, client->buffer + count,
-                                 client->capacity - count - 1, 0);
+        ptrdiff_t got;
 
+        do {
+            got = stream_receive(&client->stream, client->buffer + count,
+                                 client->capacity - count - 1);
+        } while (got < 0 && wait_to_retry(client, got));
         if (got < 0) {
             return false;
         }
@@ -257,7 +284,7 @@ const struct reply *client_receive(struct client *client)
 {
     struct response response;
 
-    if (client->fd < 0 || !read_response(client, &response)) {
+    if (client->stream.fd < 0 || !read_response(client, &response)) {
         disconnect(client);
         return &client->reply;
     }

@@ -11,6 +11,7 @@
 #include <stdint.h>
 
 #include "cmd/raftsim/cluster/sim_random.h"
+#include "http/https/stream.h"
 
 enum {
     SERVERS = 3, /* numbered from 0 here, and from 1 in all output */
@@ -51,7 +52,7 @@ struct client {
     struct reply reply;
 
     /* Private to client.c. */
-    int fd;
+    struct stream stream;
     unsigned connected_to;
     bool is_v1;
     int redirected_to; /* a server, or -1 */
@@ -60,8 +61,10 @@ struct client {
 };
 
 /* Sets what all clients share. Call it first. `addresses` lists the servers as
- * "HOST:PORT,HOST:PORT,HOST:PORT". Returns false after printing an error. */
-bool clients_configure(uint64_t seed, const char *addresses, const char *token);
+ * "HOST:PORT,HOST:PORT,HOST:PORT". The clients use HTTPS unless `ca_file` is
+ * NULL. Returns false after printing an error. */
+bool clients_configure(uint64_t seed, const char *addresses, const char *token,
+                       const char *ca_file);
 
 /* Prepares a client whose home is `server`. Its random choices depend only on
  * the seed and on how many clients were prepared before it. */

@@ -149,12 +149,13 @@ int main(int argc, char **argv)
 {
     char line[1024];
 
-    if (argc != 5) {
+    if (argc != 5 && argc != 6) {
         (void)fprintf(stderr, "usage: robustness SEED HOST:PORT,HOST:PORT,"
-                              "HOST:PORT TOKEN REQUEST_LOG\n");
+                              "HOST:PORT TOKEN REQUEST_LOG [CA_FILE]\n");
         return EXIT_USAGE;
     }
-    if (!clients_configure(strtoull(argv[1], NULL, 10), argv[2], argv[3]) ||
+    if (!clients_configure(strtoull(argv[1], NULL, 10), argv[2], argv[3],
+                           argv[5]) ||
         !history_start(argv[4])) {
         return EXIT_USAGE;
     }

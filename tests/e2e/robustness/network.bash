@@ -1,0 +1,63 @@
+#!/usr/bin/env bash
+# SPDX-License-Identifier: MIT
+# shellcheck disable=SC2034,SC2154 # it shares variables with cluster.bash
+#
+# network.bash - runs robustness.sh over HTTPS, on a network that has only IPv6. Each
+# server has a network namespace, and a link to a bridge in the test's own namespace,
+# where the clients run. All of it disappears with the test's processes.
+# shellcheck source-path=SCRIPTDIR
+. "$(dirname "$0")/../lib/https.bash"
+
+export FAULTS_IPV6_PREFIX=fd00:7af7:: # followed by the server's number
+
+has_own_namespace() { # pid
+    [[ $(readlink "/proc/$1/ns/net") != "$(readlink /proc/$$/ns/net)" ]]
+}
+
+# Without `nodad`, an address is unusable while the kernel looks for a duplicate.
+create_namespace() { # server
+    unshare --net sleep infinity &
+    namespace_of[$1]=$!
+    wait_until 10 has_own_namespace $! || fail "no network namespace for server $1"
+    ip link add "link$1" type veth peer name eth0 netns $!
+    ip link set "link$1" master switch up
+    nsenter --net --target $! sh -ec "ip link set lo up
+        ip address add $FAULTS_IPV6_PREFIX$1/64 dev eth0 nodad
+        ip link set eth0 up"
+}
+
+# Call this after prepare_servers.
+create_network() {
+    local i names='' kept=()
+    [[ -z $(ip address show up) ]] || fail "this network namespace is not empty"
+    ip link set lo up
+    ip link add switch type bridge mcast_snooping 0
+    ip address add "${FAULTS_IPV6_PREFIX}ff/64" dev switch nodad
+    ip link set switch up
+    for i in 1 2 3; do
+        create_namespace "$i"
+        http[i]="[$FAULTS_IPV6_PREFIX$i]:${http[i]##*:}"
+        names+=${names:+,}DNS:server$i,IP:$FAULTS_IPV6_PREFIX$i
+    done
+    issue_certificate ca
+    issue_certificate servers ca "$names"
+    use_certificate servers
+    ca_file=$work/ca.pem scheme=https curl_flags=(--cacert "$work/ca.pem")
+
+    # A server with --lab can have neither tokens nor a link key.
+    mode=secrets
+    for i in "${faults[@]}"; do
+        [[ $i == use_fault_injection ]] || kept+=("$i")
+    done
+    faults=("${kept[@]}")
+
+    python3 "$(dirname "$0")/capture.py" link1 link2 link3 >"$work/capture" &
+    capture=$!
+    wait_until 10 test -s "$work/capture" || fail "the capture does not start"
+}
+
+check_capture() {
+    signal TERM "$capture"
+    wait "$capture" || tell violation tokens "the links did not carry only encrypted IPv6"
+    cat "$work/capture"
+}
