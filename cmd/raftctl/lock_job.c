@@ -397,19 +397,17 @@ bool job_start(struct job *job, char **command, uint64_t deadline_ns)
     if (!start_watchdog(job)) {
         return false;
     }
-    start_witness(job);
     const bool has_started = input_belongs_to_foreground()
                                  ? start_background_command(job, command)
                                  : start_command(job, command, STDIN_FILENO);
 
     if (!has_started) {
-        const int error = errno;
-
-        (void)close(job->watchdog_pipe);
-        stop_witness(job);
-        errno = error;
+        close_keeping_errno(job->watchdog_pipe);
         return false;
     }
+    /* The witness starts last. Otherwise it could die of a signal that came too
+     * early for the command, which would then never get that signal. */
+    start_witness(job);
     /* After each renewal of the lock, raftctl writes the new deadline to the
      * watchdog process through a pipe. Ignore SIGPIPE, so that raftctl survives
      * if the watchdog has exited. */

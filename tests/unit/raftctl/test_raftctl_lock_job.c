@@ -134,13 +134,9 @@ static void kill_job(void)
     finish_job();
 }
 
-static void signal_every_process(void)
+/* Repeats SIGTERM, which the witness ignores until it has executed cat. */
+static void terminate_witness(void)
 {
-    start_script(signal_printer);
-    CHECK(next_output() == 'R');
-    CHECK(kill(job.command.pid, SIGTERM) == 0);
-    CHECK(kill(job.watchdog.pid, SIGTERM) == 0);
-    /* The witness ignores the signal until it has executed cat. */
     siginfo_t info = {0};
 
     while (info.si_pid == 0) {
@@ -149,6 +145,15 @@ static void signal_every_process(void)
         CHECK(waitid(P_PID, (id_t)job.witness.pid, &info,
                      WEXITED | WNOWAIT | WNOHANG) == 0);
     }
+}
+
+static void signal_every_process(void)
+{
+    start_script(signal_printer);
+    CHECK(next_output() == 'R');
+    CHECK(kill(job.command.pid, SIGTERM) == 0);
+    CHECK(kill(job.watchdog.pid, SIGTERM) == 0);
+    terminate_witness();
     char first = 0;
 
     CHECK(read(job_output, &first, 1) == 1 && first == 'T');
@@ -166,6 +171,30 @@ static void signal_every_process(void)
 TEST(sigterm_sent_to_every_process_is_not_forwarded_again)
 {
     assert_true(succeeds_in_child(signal_every_process));
+}
+
+/* Runs before each fork(), and acts before the one that creates the command. */
+static void signal_before_command_exists(void)
+{
+    if (job.watchdog.pid > 0 && job.command.pid == 0) {
+        if (job.witness.pid > 0) {
+            terminate_witness();
+        }
+        CHECK(raise(SIGTERM) == 0);
+    }
+}
+
+static void signal_every_process_during_start(void)
+{
+    CHECK(pthread_atfork(signal_before_command_exists, NULL, NULL) == 0);
+    start_script("exec sleep 60");
+    finish_job();
+    CHECK(WIFSIGNALED(job.command.wait_status));
+}
+
+TEST(sigterm_sent_just_before_the_command_starts_is_forwarded)
+{
+    assert_true(succeeds_in_child(signal_every_process_during_start));
 }
 
 static void signal_only_raftctl(void)
