@@ -62,4 +62,27 @@ start_elsewhere "${movers[0]}"
 start_elsewhere "${movers[1]}"
 restart_without_peers "$stays"
 expect_reunion "two members move at once"
+
+# In each round, one member keeps its address. Random members restart, and the other
+# two move whenever they do. Nobody waits for the cluster between the restarts.
+seed=${MOVE_SEED:-1}
+draw() { # bound; sets drawn. $RANDOM differs between versions of bash.
+    seed=$(((seed * 1103515245 + 12345) % 2147483648))
+    drawn=$((seed / 65536 % $1))
+}
+for ((round = 0; round < ${MOVE_ROUNDS:-1}; round++)); do
+    description="random moves with MOVE_SEED=$seed"
+    draw 3
+    stays=$((drawn + 1))
+    for _ in 1 2 3 4; do
+        draw 3
+        member=$((drawn + 1))
+        kill_node $member
+        ((member == stays)) || place $member
+        restart_without_peers $member
+        draw 3
+        sleep "0.$drawn"
+    done
+    expect_reunion "$description"
+done
 finish

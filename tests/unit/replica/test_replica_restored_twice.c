@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "cmd/raftsim/cluster/sim_random.h"
 #include "tests/unit/replica/counter_cluster.h"
 
 enum { COPIES = 3, ORIGINAL = 3 };
@@ -119,4 +120,83 @@ COUNTER_TEST(one_of_two_copies_with_writes_stops_serving)
 
     assert_int_equal(replica_write(counters.servers[loser], "", 0, NULL),
                      REPLICA_NOT_DONE);
+}
+
+/* ---- Random copies ------------------------------------------------------- */
+
+enum { SEEDS = 2, LIST_BYTES = 128 };
+
+/* Fills in each copy's `servers`. Of any two copies, at least one lists the
+ * other. */
+static void draw_lists(struct sim_random *random, char lists[][LIST_BYTES])
+{
+    bool knows[COPIES][COPIES] = {{false}};
+
+    for (int i = 0; i < COPIES; i++) {
+        for (int j = 0; j < i; j++) {
+            knows[i][j] = sim_random_chance(random, 600);
+            knows[j][i] = !knows[i][j] || sim_random_chance(random, 500);
+        }
+    }
+    for (int i = 0; i < COPIES; i++) {
+        int length =
+            snprintf(lists[i], LIST_BYTES, "%.31s", counters.addresses[i]);
+
+        for (int j = 0; j < COPIES; j++) {
+            if (knows[i][j]) {
+                length += snprintf(lists[i] + length, LIST_BYTES - length,
+                                   ",%.31s", counters.addresses[j]);
+            }
+        }
+    }
+}
+
+/* Some copies take a write in isolation. Then the copies start and restart in a
+ * random order. */
+static void check_random_copies(uint64_t seed)
+{
+    struct sim_random random = {seed};
+    char lists[COPIES][LIST_BYTES];
+    bool has_write[COPIES];
+
+    restore_everywhere();
+    draw_lists(&random, lists);
+    for (int i = 0; i < COPIES; i++) {
+        has_write[i] = sim_random_chance(&random, 400);
+        if (has_write[i]) {
+            open_with(i, counters.addresses[i]);
+            (void)counter_increment(i);
+            counter_close(i);
+        }
+    }
+    while (!counters.servers[0] || !counters.servers[1] ||
+           !counters.servers[2]) {
+        const int i = (int)sim_random_below(&random, COPIES);
+
+        counter_close(i);
+        open_with(i, lists[i]);
+    }
+    const int winner = await_winner(COPIES);
+
+    (void)counter_increment(winner);
+    for (int i = 0; i < COPIES; i++) {
+        const bool serves =
+            replica_write(counters.servers[i], "", 0, NULL) == REPLICA_DONE;
+
+        if (i != winner && (serves || (has_write[i] && !has_write[winner]))) {
+            fail_msg("seed %d: copy %d %s", (int)seed, i,
+                     serves ? "also serves" : "lost to one without writes");
+        }
+    }
+}
+
+COUNTER_TEST(exactly_one_of_random_copies_serves)
+{
+    for (uint64_t seed = 1; seed <= SEEDS; seed++) {
+        check_random_copies(seed);
+        for (int i = 0; i < COUNTER_SERVERS; i++) {
+            counter_close(i);
+            counter_wipe(i);
+        }
+    }
 }
