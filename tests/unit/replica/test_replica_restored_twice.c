@@ -122,6 +122,26 @@ COUNTER_TEST(one_of_two_copies_with_writes_stops_serving)
                      REPLICA_NOT_DONE);
 }
 
+COUNTER_TEST(copy_that_has_moved_records_its_new_address)
+{
+    const char *const new_address = counters.addresses[ORIGINAL];
+    char servers[64];
+    struct replica_settings settings = counter_settings(0, servers);
+    struct replica_cluster cluster = {0};
+
+    snprintf(servers, sizeof servers, "%.31s,%.31s", new_address,
+             counters.addresses[1]);
+    restore_everywhere();
+    settings.address = new_address;
+    counter_open(0, &settings);
+    for (int waited_ms = 0;
+         strcmp(cluster.members[0].address, new_address) != 0; waited_ms += 5) {
+        assert_true(waited_ms < COUNTER_PATIENCE_MS);
+        (void)poll(NULL, 0, 5);
+        replica_get_cluster(counters.servers[0], &cluster);
+    }
+}
+
 /* ---- Random copies ------------------------------------------------------- */
 
 enum { SEEDS = 2, LIST_BYTES = 128 };
