@@ -139,7 +139,10 @@ restart_all() {
 
 # Waits for the cluster, and sets $leader, $follower, $third and $any (a random server).
 await_cluster() {
-    wait_ready 30 || fail "the cluster does not get ready"
+    if ! wait_ready 30; then
+        end_clients # the history so far can still be checked
+        fail "the cluster does not get ready"
+    fi
     find_leader || fail "nobody leads"
     third=$((6 - leader - follower))
     any=$((RANDOM % 3 + 1))

@@ -187,4 +187,4 @@ basic_faults=(transfer kill_leader isolate_leader kill_all pause_leader mute_lea
 
 # checks.bash has rotate_token and load_alone.
 more_faults=(isolate_for_long rotate_token keep_down fail_name_lookups limit_bandwidth
-    kill_leader_in_burst corrupt_log delete_files corrupt_small_file load_alone)
+    kill_leader_in_burst load_alone corrupt_log delete_files corrupt_small_file)
