@@ -8,6 +8,7 @@
  *
  * The header holds the checksums of the other two parts. The header's own
  * checksum therefore serves as the checksum of the whole file. */
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "raft/base/bytes.h"
@@ -80,6 +81,21 @@ static const char *header_problem(const struct snapshot_header *header,
     return NULL;
 }
 
+/* An intact file from a newer release must not count as corrupt, or a
+ * downgraded server would give up its log (set_aside.c). */
+static int fail_newer_config(const struct disk *d, const char *name,
+                             unsigned version, struct storage_error *error)
+{
+    *error = (struct storage_error){.problem = STORAGE_EVERSION};
+    (void)snprintf(error->text, sizeof(error->text),
+                   "%.300s%s%s: the snapshot stores a configuration in format "
+                   "version %u, but this program reads only formats up to "
+                   "version %d",
+                   d->path, name[0] == '\0' ? "" : "/", name, version,
+                   (int)RAFT_CONFIG_VERSION);
+    return -1;
+}
+
 static int read_config(const struct disk *d, const struct disk_file *file,
                        const struct snapshot_header *header,
                        struct raft_config *config, struct storage_error *error)
@@ -91,7 +107,14 @@ static int read_config(const struct disk *d, const struct disk_file *file,
         0) {
         return -1;
     }
-    if (crc32c(0, bytes, header->config_bytes) != header->config_crc ||
+    const bool is_intact =
+        crc32c(0, bytes, header->config_bytes) == header->config_crc;
+
+    if (is_intact && header->config_bytes > 0 &&
+        bytes[0] > RAFT_CONFIG_VERSION) {
+        return fail_newer_config(d, file->name, bytes[0], error);
+    }
+    if (!is_intact ||
         (header->config_bytes > 0 &&
          !raft_config_decode(bytes, header->config_bytes, config))) {
         return fail_corrupt(error, d, file->name, BLOCK_BYTES,

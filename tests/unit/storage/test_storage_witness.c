@@ -5,9 +5,14 @@
  * a vote floor. A power failure alone must never cause a vote floor.
  */
 #include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 
+#include "raft/base/bytes.h"
+#include "raft/storage/crc32c.h"
+#include "raft/storage/internal.h"
 #include "tests/t.h"
+#include "tests/unit/storage/storage_sample_snapshots.h"
 #include "tests/unit/storage/witness_fixture.h"
 
 static const char *const names[] = {"identity", "term", "witness",
@@ -278,6 +283,57 @@ TEST(log_that_nobody_can_refill_is_left_alone)
     storage_fixture_assert_corrupt(&f, "log-00000002", WITNESS_LAST_RECORD_AT);
     assert_int_equal(fault_files_size(f.disk, "log-00000002"), 2048);
     assert_int_equal(fault_files_size(f.disk, "damaged-log-00000002"), -1);
+    storage_fixture_destroy(&f);
+}
+
+TEST(snapshot_with_a_newer_configuration_format_is_not_damage)
+{
+    enum { CONFIG_BYTES_AT = 52, CONFIG_CRC_AT = 56 };
+    static const char name[] = "snapshot-0000000000000004";
+    struct storage_fixture f;
+    struct raft_start start;
+    struct raft_snapshot snapshot;
+    uint8_t *file = sample_snapshot_file(4, WITNESS_TERM, &snapshot);
+    uint8_t *config = file + BLOCK_BYTES;
+
+    config[0] = RAFT_CONFIG_VERSION + 1;
+    put_u32(file + CONFIG_CRC_AT,
+            crc32c(0, config, get_u32(file + CONFIG_BYTES_AT)));
+    block_finish(file, snapshot_magic);
+    fill_and_stop(&f, KILL);
+    fault_files_put(f.disk, name, file, (size_t)snapshot.byte_count);
+    free(file);
+
+    assert_false(witness_fixture_load(&f, &start));
+    assert_int_equal(f.error.problem, STORAGE_EVERSION);
+    assert_true(fault_files_size(f.disk, name) > 0);
+    storage_fixture_destroy(&f);
+}
+
+/* A release without a witness leaves the file as it is. */
+TEST(witness_from_before_a_downgrade_does_not_discard_a_good_log)
+{
+    struct storage_fixture f;
+    struct raft_start start;
+
+    witness_fixture_create(&f, 1, true);
+    assert_true(witness_fixture_fill(&f));
+    storage_fixture_close(&f);
+    f.settings.keeps_witness = false;
+    storage_fixture_must_open(&f);
+    assert_true(
+        storage_fixture_hard_state(&f, WITNESS_TERM + 1, RAFT_NO_SERVER));
+    for (int i = 0; i < 10; i++) {
+        storage_fixture_batch(&f, 1, 200);
+    }
+    cut_power(&f);
+
+    f.settings.keeps_witness = true;
+    assert_true(witness_fixture_load(&f, &start));
+    t_u64_eq(witness_fixture_damage(&f).count, 0);
+    t_u64_eq(start.current_term, WITNESS_TERM + 1);
+    t_u64_eq(start.voted_for, RAFT_NO_SERVER);
+    t_u64_eq(start.log.count, WITNESS_ENTRIES + 10);
     storage_fixture_destroy(&f);
 }
 
