@@ -95,6 +95,15 @@ int server_storage_failed(const struct server_advice *advice,
     if (error->errno_value == EAGAIN) {
         return server_no_thread(advice, error->text);
     }
+    if (error->errno_value == EIO && error->file[0] != '\0') {
+        /* In such a copy, the read error has become ordinary corruption, which
+         * a forced recovery can skip. */
+        return server_fail(
+            code, "can't use the directory", error->text,
+            "if a majority of the voters is healthy, replace this server. "
+            "Otherwise copy the directory to a good disk, with zeros for the "
+            "unreadable blocks (as ddrescue does), and start on the copy");
+    }
     (void)server_fail(code, "can't use the directory", error->text,
                       "check the data directory's path, permissions, free "
                       "space and free inodes");
