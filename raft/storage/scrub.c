@@ -310,9 +310,16 @@ bool storage_scrub(struct storage *s)
     if (scrub_chunk(&c)) {
         return true;
     }
-    scrub->segment = (uint32_t)raft_max(scrub->segment + (scrub->snapshot == 0),
-                                        c.durable.first_segment);
-    scrub->snapshot = scrub->at = scrub->payload_left = scrub->crc = 0;
+    /* Go on to the next file, skipping segments that have been compacted. */
+    if (scrub->snapshot == 0) {
+        scrub->segment++;
+    }
+    scrub->segment =
+        (uint32_t)raft_max(scrub->segment, c.durable.first_segment);
+    scrub->snapshot = 0;
+    scrub->at = 0;
+    scrub->payload_left = 0;
+    scrub->crc = 0;
     if (scrub->segment > scrub->last_segment) {
         scrub->segment = 0;
     }

@@ -60,7 +60,9 @@ static int borrow_lock_file(struct snapshot_file_writer *w,
     (void)pthread_mutex_lock(&s->mutex);
     const bool is_being_read = s->lock_reader_count > 0;
 
-    s->snapshot_is_in_lock = is_being_read;
+    if (!is_being_read) {
+        s->snapshot_is_in_lock = false; /* it is about to be overwritten */
+    }
     (void)pthread_mutex_unlock(&s->mutex);
     if (is_being_read) {
         return fail_io(error, &w->disk, "",
