@@ -277,8 +277,7 @@ static const struct help_line lines[] = {
     {"(4) (S1)", "a term or vote that is not yet on disk"},
     {NULL, ""},
     {NULL, "Rules"},
-    {"Fig2:AE.3",
-     "Figure 2, AppendEntries, receiver step 3; see docs/paper-map.md"},
+    {"AE_3", "Figure 2, AppendEntries, receiver step 3; see docs/paper-map.md"},
     {"no:", "this Raft rule did not fire, because its condition was false"},
     {NULL, ""},
     {NULL, "Commands for the : prompt and scenario files (see "

@@ -61,7 +61,7 @@ static void put_rule(struct canvas *canvas,
     canvas_move_to(canvas, WHY_COLUMN);
     canvas_printf(canvas, CANVAS_BOLD, "%s ",
                   server_set_text(r->servers, servers));
-    canvas_printf(canvas, CANVAS_CYAN, "%s ", text->place);
+    canvas_printf(canvas, CANVAS_CYAN, "%s ", text->tag);
     if (r->values != NULL) {
         canvas_wrap(canvas, WHY_COLUMN + 2, CANVAS_BOLD, r->values);
     } else if (!r->taken) {

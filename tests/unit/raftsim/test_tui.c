@@ -127,7 +127,7 @@ TEST(the_lesson_comes_before_the_rules)
     tui.columns = 120;
     tui_press(&tui, "g20\r");
     tui_assert_shows(&tui, "\n say          Still 0: entry 2 is");
-    tui_assert_shows(&tui, "\n why S1 Sec542:CM.1 ");
+    tui_assert_shows(&tui, "\n why S1 CM_1 ");
     assert_true(strstr(tui.shown, "\n say ") < strstr(tui.shown, "\n why "));
     tui_close(&tui);
 }

@@ -124,7 +124,7 @@ TEST(another_size_is_drawn_at_once)
         pty_wait_frame(&pty);
     }
     assert_true(pty_shows(
-        &pty, "S1 Sec542:CM.1 not committed: entry 2 is from term 2, but S1 "
+        &pty, "S1 CM_1 not committed: entry 2 is from term 2, but S1 "
               "leads term 4. A leader never commits an earlier term's entry by "
               "counting replicas. raft_advance_leader_commit() raft/commit.c"));
     pty_resize(&pty, 24, 80);

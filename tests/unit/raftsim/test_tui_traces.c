@@ -111,7 +111,7 @@ TEST(each_input_of_a_core_is_an_event)
     tui_assert_shows(&tui,
                      " in flight 2 *S1>S2,S3 request-vote term=1 last=0:0\n");
     tui_assert_shows(&tui, " event 3      tick S1 candidate term=1\n");
-    tui_assert_shows(&tui, " why S1 Fig2:FLW.2 If an election timeout passes");
+    tui_assert_shows(&tui, " why S1 FLW_2 If an election timeout passes");
     tui_press(&tui, "N");
     tui_assert_shows(&tui, " event 5/6\n");
     tui_assert_shows(&tui, " event 5      deliver S1 follower term=2\n");
