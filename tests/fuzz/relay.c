@@ -106,9 +106,10 @@ static bool receive_and_check(struct run *run, struct end *end)
         const bool is_greeting =
             end == &run->server && run->greeting_received < run->greeting_bytes;
 
-        assert_true(bytes[i] == (is_greeting
-                                     ? run->greeting[run->greeting_received++]
-                                     : end->received++ % PATTERN_PERIOD));
+        assert_true(bytes[i] ==
+                    (is_greeting
+                         ? (uint8_t)run->greeting[run->greeting_received++]
+                         : end->received++ % PATTERN_PERIOD));
     }
     return count > 0;
 }
