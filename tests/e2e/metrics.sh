@@ -60,6 +60,8 @@ start_alone 2 # for later
 start_blank 3
 found_alone 1
 look_at 1
+# The alerts may use only metrics that exist. This server has no certificate, so that
+# metric is left to the unit tests of HTTPS.
 for name in raft_{has,is}_leader raft_term raft_{commit,applied,last}_index \
     raft_snapshot_index raft_{proposals,elections_started,rule_fired}_total \
     raft_leader_changes_total raft_peer_match_index raft_wal_fsync_seconds \
@@ -67,7 +69,7 @@ for name in raft_{has,is}_leader raft_term raft_{commit,applied,last}_index \
     raft_{voters,learners} raft_peer_{info,connected} kv_{sessions,locks} \
     http_{open,max}_connections process_{start_time_seconds,{open,max}_fds} \
     $(grep -oE '(raftd?|kv|http|process)_[a-z_]+' docs/deploy/alerts.yml |
-        sed -E 's/_(bucket|sum|count)$//'); do
+        grep -v '^http_certificate_' | sed -E 's/_(bucket|sum|count)$//'); do
     like "$name" "$body" "*# TYPE $name *"
 done
 rule='# Fig2:LDR.2: A leader appends a client'\''s command to its log.'
