@@ -16,6 +16,7 @@
 static _Thread_local struct {
     bool is_greeted;
     struct greeting greeting;
+    char *buffer;        /* civetweb's request buffer, once we are greeted */
     bool is_in_greeting; /* the current request is the greeting */
     bool has_failed;     /* civetweb rejected a request, and we responded */
 } client;
@@ -84,8 +85,9 @@ static int dispatch_or_reject(struct http_request *request)
         return routes_dispatch(request);
     }
     if (access == NEEDS_CERTIFICATE && is_health_check(request->path)) {
-        /* Tell it no more than a client without a token, and do not let it keep
-         * the worker. */
+        /* Ignore its token, tell it no more than a client without one, and do
+         * not let it keep the worker. */
+        request->auth_enabled = false;
         request->acl_entry.role = HTTP_ROLE_ANONYMOUS;
         request->is_last = true;
         return routes_dispatch(request);
@@ -156,6 +158,8 @@ static int begin_request(struct mg_connection *connection)
     }
     client.is_greeted = true;
     client.is_in_greeting = true;
+    /* civetweb parses in place, and the greeting is the first input. */
+    client.buffer = (char *)request.info->request_method;
     /* To civetweb, the client's first request is the connection's second, so it
      * would wait for its headers as long as for an idle connection. */
     watchdog_set_read_deadline(mg_get_thread_pointer(connection),
@@ -195,6 +199,13 @@ static int respond_to_civetweb_error(struct mg_connection *connection,
 
 static void forget_client(const struct mg_connection *connection)
 {
+    /* If a request begins with two empty lines, civetweb parses on beyond the
+     * bytes that it has received. The worker's next client could thus end its
+     * headers with this client's token, of which civetweb left an intact copy
+     * when it moved the first request over the greeting. */
+    if (client.buffer != NULL) {
+        memset(client.buffer, 0, HTTP_HEADER_BUFFER_BYTES);
+    }
     memset(&client, 0, sizeof(client));
     /* Not every path above reaches end_request(), which clears deadlines. */
     watchdog_end(mg_get_thread_pointer(connection));

@@ -3,6 +3,7 @@
  * test_https_server.c - tests whom a server with HTTPS lets in, and how its
  * relay treats slow clients. These tests are in C because they need TLS, and
  * control over each connection. */
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -146,18 +147,69 @@ HTTPS_TEST(a_second_greeting_is_an_ordinary_request)
                 "HTTP/1.1 403 *Raft-Error: certificate_required*");
 }
 
-HTTPS_TEST(a_rejected_token_is_logged_with_the_clients_own_address)
+static struct http_fixture *start_with_token(struct http_settings settings)
 {
     static const struct acl_entry acl = {.role = HTTP_ROLE_ADMIN,
                                          .token = "0123456789abcdef"};
-    struct http_fixture *f = https_start(
-        "server", (struct http_settings){.acl = &acl, .acl_count = 1});
+
+    settings.acl = &acl;
+    settings.acl_count = 1;
+    return https_start("server", settings);
+}
+
+HTTPS_TEST(a_rejected_token_is_logged_with_the_clients_own_address)
+{
+    struct http_fixture *f = start_with_token(usual);
 
     assert_like(https_exchange(f->http->library_port, NULL,
                                after_greeting(relay_secret(f->http->relay),
                                               "GET /cluster" LAST_HEADERS)),
                 "HTTP/1.1 401 *");
     assert_like(https_last_warning(), "* valid token from 2001:db8::7");
+}
+
+#define TOKEN_HEADER "X-Consul-Token: 0123456789abcdef\r\n"
+
+HTTPS_TEST(a_health_check_without_a_certificate_ignores_the_token)
+{
+    const char *response =
+        https_exchange(start_with_token(mutual)->port, https_client(NULL),
+                       "GET /livez HTTP/1.0\r\n" TOKEN_HEADER "\r\n");
+
+    assert_like(response, "HTTP/1.1 200 *");
+    assert_null(strstr(response, "Raft-Term"));
+}
+
+/* After two empty lines, civetweb parses whatever its buffer holds, even beyond
+ * the bytes that it has received. */
+HTTPS_TEST(unfinished_headers_are_not_completed_by_an_earlier_clients_token)
+{
+    static const struct greeting greeting = {CLIENT_TLS, "127.0.0.1"};
+    struct http_fixture *f =
+        start_with_token((struct http_settings){.worker_count = 1});
+    struct https *client = https_client(NULL);
+    char earlier[512], unfinished[512], text[GREETING_BYTES];
+    const size_t greeting_bytes =
+        greeting_format(&greeting, relay_secret(f->http->relay), text);
+
+    (void)snprintf(
+        earlier, sizeof(earlier),
+        "GET /cluster HTTP/1.0\r\nPadding: %0300d\r\n" TOKEN_HEADER "\r\n", 0);
+    assert_like(https_exchange(f->port, client, earlier), "HTTP/1.1 200 *");
+    /* The earlier request was first stored behind its greeting. End this one
+     * just before the line break that preceded the token there. */
+    const size_t length =
+        greeting_bytes + (size_t)(strstr(earlier, "\r\nX-Consul") - earlier);
+    struct http_conn conn = https_connect(f->port, client);
+
+    (void)snprintf(unfinished, length + 1,
+                   "\r\n\r\nGET /cluster HTTP/1.0\r\nPadding: %0400d", 0);
+    /* Pause while the worker takes the greeting, so that the rest arrives at
+     * the start of its buffer. The result must not depend on that. */
+    https_send(&conn, "\r");
+    (void)poll(NULL, 0, 50);
+    https_send(&conn, unfinished + 1);
+    assert_like(https_read_all(&conn), "HTTP/1.1 400 *");
 }
 
 /* ---- Requests ------------------------------------------------------------ */
