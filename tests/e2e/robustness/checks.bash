@@ -114,7 +114,7 @@ without_election() { # command
     check_memory
 }
 
-# The links carry the 1 MiB per minimum election timeout that the manual asks for. With
+# The links carry what the manual asks for: 1 MiB per minimum election timeout. With
 # the third server down, the leader depends on the follower that forwards the burst.
 burst_on_narrow_links() {
     kill_node "$third"

@@ -85,7 +85,7 @@ names() { # FAIL or 0
 
 # A server cannot have both --lab and --secrets, so $mode is "lab" or "secrets".
 mode=lab
-# Each start picks an election timeout from this list.
+# Each start picks one of these election timeouts.
 election_timeouts=(100-200 200-400 200-400 800-1600)
 longest_timeout=() # of each server's election timer, in milliseconds
 guest=1            # numbers the guest's token, which is rotated

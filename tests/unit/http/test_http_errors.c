@@ -28,7 +28,7 @@ TEST(codes_statuses_and_openings_stay_as_released)
     size_t bytes;
     FILE *out = open_memstream(&text, &bytes);
 
-    for (int error = ERR_NONE + 1; error < ERR_COUNT; error++) {
+    for (enum http_error error = ERR_NONE + 1; error < ERR_COUNT; error++) {
         const struct error_definition *row = error_definition(error);
         const char *message = message_of(error, "{}");
 
@@ -43,8 +43,8 @@ TEST(codes_statuses_and_openings_stay_as_released)
 
 TEST(errors_with_the_same_code_have_the_same_outcome)
 {
-    for (int a = ERR_NONE + 1; a < ERR_COUNT; a++) {
-        for (int b = ERR_NONE + 1; b < a; b++) {
+    for (enum http_error a = ERR_NONE + 1; a < ERR_COUNT; a++) {
+        for (enum http_error b = ERR_NONE + 1; b < a; b++) {
             const struct error_definition *one = error_definition(a);
             const struct error_definition *other = error_definition(b);
 
@@ -57,7 +57,7 @@ TEST(errors_with_the_same_code_have_the_same_outcome)
 
 TEST(explanation_leaves_out_every_opening_of_the_table)
 {
-    for (int error = ERR_NONE + 1; error < ERR_COUNT; error++) {
+    for (enum http_error error = ERR_NONE + 1; error < ERR_COUNT; error++) {
         const char *message = message_of(error, "detail");
 
         assert_string_equal(error_explanation(message),

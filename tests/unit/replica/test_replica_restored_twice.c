@@ -164,8 +164,9 @@ static void draw_lists(struct sim_random *random, char lists[][LIST_BYTES])
 
         for (int j = 0; j < COPIES; j++) {
             if (knows[i][j]) {
-                length += snprintf(lists[i] + length, LIST_BYTES - length,
-                                   ",%.31s", counters.addresses[j]);
+                length +=
+                    snprintf(lists[i] + length, (size_t)(LIST_BYTES - length),
+                             ",%.31s", counters.addresses[j]);
             }
         }
     }
