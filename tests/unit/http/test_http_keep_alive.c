@@ -108,6 +108,32 @@ HTTP_TEST_AS(pipelined_requests_keep_their_order, f, set_up)
     (void)close(fd);
 }
 
+static int set_up_one_worker(void **state)
+{
+    *state = http_fixture_start(&(struct http_settings){.worker_count = 1});
+    return 0;
+}
+
+static void expect_status_for(struct http_fixture *f, const char *text,
+                              int status)
+{
+    const int fd = http_client_connect(f->port);
+
+    assert_true(http_client_send(fd, text, strlen(text)));
+    expect(fd, status, true);
+    (void)close(fd);
+}
+
+/* After two empty lines, civetweb would take the rest of the headers from what
+ * an earlier client has left in the worker's buffer. */
+HTTP_TEST_AS(only_one_empty_line_may_precede_a_request, f, set_up_one_worker)
+{
+    expect_status_for(f, "GET /livez HTTP/1.0\r\n\r\n", 200);
+    expect_status_for(f, "\r\nGET /livez HTTP/1.0\r\n\r\n", 200);
+    expect_status_for(f, "\r\n\r\nGET /livez HTTP/1.0\r\n\r\n", 400);
+    expect_status_for(f, "\n\nGET /livez HTTP/1.0\r\n\r\n", 400);
+}
+
 HTTP_TEST_AS(a_half_closed_client_gets_its_answer, f, set_up)
 {
     const int fd = http_client_connect(f->port);
