@@ -9,7 +9,8 @@
 #
 # For HTTPS (docs/operations.md), add a certificate for raftd and for
 # *.raftd-pods.NAMESPACE.svc.cluster.local to the secret, set RAFTD_TLS_CERT, RAFTD_TLS_KEY
-# and RAFTD_TLS_CA to its files, and add `scheme: HTTPS` to the three probes.
+# and RAFTD_TLS_CA to its files, and add `scheme: HTTPS` to the three probes. raftctl
+# then needs --ca-file, and a --server that the certificate names, such as raftd:8081.
 #
 # This file has never been run in Kubernetes. tests/e2e/kubernetes.sh reads it and starts
 # three real servers as Kubernetes would: with these settings (except the timeouts), in
