@@ -126,11 +126,12 @@ COUNTER_TEST(copy_that_has_moved_records_its_new_address)
 {
     const char *const new_address = counters.addresses[ORIGINAL];
     char servers[64];
-    struct replica_settings settings = counter_settings(0, servers);
     struct replica_cluster cluster = {0};
 
     snprintf(servers, sizeof servers, "%.31s,%.31s", new_address,
              counters.addresses[1]);
+    struct replica_settings settings = counter_settings(0, servers);
+
     restore_everywhere();
     settings.address = new_address;
     counter_open(0, &settings);
