@@ -34,6 +34,9 @@ struct http_response {
     size_t body_bytes;
     /* For a response_body_writer: the room that it has for the body. */
     size_t max_body_bytes;
+    /* A response_body_writer may set this and return, instead of printing a
+     * body that is certain to exceed that room. */
+    bool needs_more_room;
     /* True if the caller will stream a body of unknown length. No
      * Content-Length is sent, and closing the connection ends the body. */
     bool until_close;
@@ -93,6 +96,10 @@ int respond_with_writer_or(struct http_request *request,
 /* Returns false once a response_body_writer has overflowed its buffer, so that
  * it can stop early. */
 bool response_has_room(const struct http_response *response, FILE *out);
+
+/* Frees the buffers that respond_with_writer() keeps for reuse. The workers
+ * must have stopped. */
+void response_free_kept_buffers(struct http *http);
 
 /* Sends the error for a response that got no memory, because there is none or
  * because the server is stopping. */

@@ -150,6 +150,21 @@ HTTP_TEST_AS(a_body_is_whole_on_both_sides_of_the_small_limit, f, set_up)
     }
 }
 
+HTTP_TEST_AS(a_buffer_is_kept_for_reuse_unless_it_held_a_huge_body, f, set_up)
+{
+    const struct response_buffer *first = &f->http->kept_buffers[0];
+
+    receive(send_request(f, "GET /v1/kv/one", ""), 200);
+    http_fixture_await_idle(f, 0);
+    assert_false(atomic_load(&first->is_taken));
+    assert_non_null(first->bytes);
+
+    receive(start_stalled_reader(f), 200);
+    http_fixture_await_idle(f, 0);
+    assert_false(atomic_load(&first->is_taken));
+    assert_null(first->bytes);
+}
+
 HTTP_TEST_AS(a_stalled_reader_is_disconnected_for_a_waiting_one, f, set_up)
 {
     f->http->stalled_after_ms = 0;
