@@ -6,6 +6,7 @@
 
 #include <stdlib.h>
 
+#include "http/blocking_query.h"
 #include "http/forward.h"
 #include "http/response.h"
 #include "http/session_id.h"
@@ -67,6 +68,20 @@ static bool needs_other_leader(const struct request_result *result)
            result->outcome == REQUEST_SUPERSEDED;
 }
 
+/* Returns how long to wait for the event loop. A server that is cut off
+ * normally fails a read after leader_wait_ms. It must be as quick if its event
+ * loop hangs, because a lock's holder reads to learn that it should stop. */
+static uint64_t event_loop_deadline(const struct http_request *request,
+                                    enum request_type type)
+{
+    const bool is_read =
+        type == REQUEST_READ_LEASE || type == REQUEST_READ_CONSISTENT;
+
+    return is_read && blocking_query_is_cut_off(request->http, net_clock_ns())
+               ? request_deadline_within(request, request->http->leader_wait_ms)
+               : request->deadline_ns;
+}
+
 int submit_and_wait(struct http_request *request, enum leader_need need,
                     struct request_params params, struct request_result *result)
 {
@@ -82,7 +97,8 @@ int submit_and_wait(struct http_request *request, enum leader_need need,
     request_start_leader_wait(request);
     do {
         request_submit_and_wait(http->request_queue, &params,
-                                request->deadline_ns, result);
+                                event_loop_deadline(request, params.type),
+                                result);
         if (lost_its_leader(request, &params, result) &&
             request_is_repeatable(request)) {
             request->outcome_unknown = true;

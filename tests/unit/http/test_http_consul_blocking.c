@@ -387,6 +387,29 @@ HTTP_TEST(only_stale_queries_keep_waiting_at_a_server_that_is_cut_off, f)
     expect(again, 200, "3", NULL);
 }
 
+/* The request timeout is longer than this test waits for the response. */
+TEST(a_read_at_a_hung_server_that_is_cut_off_fails_before_its_timeout)
+{
+    struct http_fixture *f = http_fixture_start(&(struct http_settings){
+        .request_timeout_ms = 4 * HTTP_TEST_TIMEOUT_MS});
+
+    put(f, "w", "1");
+    f->http->leader_wait_ms = 10;
+    http_fixture_set_mode(f, MOCK_NEVER_DEQUEUES);
+    publish(f, 1, 0, 1, 1); /* long ago */
+    expect(ask(f, "w?raw"), 500, NULL, NULL);
+    http_fixture_stop(f);
+}
+
+/* Its event loop still runs, and can pass the read on to the leader. */
+HTTP_TEST(a_server_that_is_cut_off_still_attempts_an_ordinary_read, f)
+{
+    put(f, "w", "1");
+    f->http->leader_wait_ms = HTTP_TEST_TIMEOUT_MS;
+    publish(f, 1, 0, 1, 1); /* long ago */
+    expect(ask(f, "w?raw"), 200, "1", NULL);
+}
+
 /* ---- For a leader -------------------------------------------------------- */
 
 /* Nobody leads, another takes over, or the one that leads is gone. */
