@@ -27,7 +27,7 @@ offers 'add remove' raftctl --yes member ''
 offers '' raftctl member add ''
 offers README.md raftctl log one-file REA
 offers '' raftctl --server ''
-offers --check raftctl status --c
+offers --check raftctl status --ch
 offers '--try --timeout --ttl' raftctl lock --t
 offers '' raftctl lock --ttl ''
 offers --election-timeout raftd --el
