@@ -17,7 +17,7 @@ struct tls_session {
      * sends an endless series of key updates would keep that call from
      * returning, and stall all other clients of the relay. */
     bool may_read;
-    bool awaits_hello; /* we are the server, and have read nothing yet */
+    bool awaits_hello; /* we are the server, and have sent nothing yet */
     bool is_at_end, has_failed;
     char error[STREAM_ERROR_BYTES];
 };
@@ -62,9 +62,8 @@ static int bio_read(BIO *bio, char *to, int max)
     /* Answering a client's hello is the expensive step. If an overloaded server
      * did that for clients that have already given up, their retries would keep
      * it overloaded. */
-    if (result > 0 && session->awaits_hello) {
-        session->awaits_hello = false;
-        result = has_hung_up(session) ? STREAM_FAILED : result;
+    if (result > 0 && session->awaits_hello && has_hung_up(session)) {
+        result = STREAM_FAILED;
     }
     session->may_read = false;
     session->is_at_end = session->is_at_end || result == 0;
@@ -73,8 +72,9 @@ static int bio_read(BIO *bio, char *to, int max)
 
 static int bio_write(BIO *bio, const char *bytes, int count)
 {
-    const struct tls_session *session = BIO_get_data(bio);
+    struct tls_session *session = BIO_get_data(bio);
 
+    session->awaits_hello = false;
     return bio_result(bio, stream_send(&session->socket, bytes, (size_t)count));
 }
 

@@ -126,7 +126,7 @@ static struct handshake shake_hands(struct https *client_side, const char *host,
 
     start_pair(&client, client_side, host, &server, server_side);
     for (int round = 0;
-         round < 10 && at_client != STREAM_FAILED && at_server != STREAM_FAILED;
+         round < 50 && at_client != STREAM_FAILED && at_server != STREAM_FAILED;
          round++) {
         at_client = stream_handshake(&client);
         at_server = stream_handshake(&server);
@@ -233,7 +233,13 @@ TEST(a_server_does_not_answer_the_hello_of_a_client_that_has_left)
     start_pair(&client, https, "localhost", &server, https);
     assert_int_equal(stream_handshake(&client), STREAM_WANTS_READ);
     assert_int_equal(shutdown(client.fd, SHUT_WR), 0);
-    assert_int_equal(stream_handshake(&server), STREAM_FAILED);
+    ptrdiff_t result = STREAM_WANTS_READ;
+
+    /* Some versions of OpenSSL need several reads for the hello. */
+    for (int i = 0; i < 50 && result == STREAM_WANTS_READ; i++) {
+        result = stream_handshake(&server);
+    }
+    assert_int_equal(result, STREAM_FAILED);
     assert_string_equal(stream_error(&server), "");
     assert_int_equal(recv(client.fd, &byte, 1, 0), -1);
     stream_close(&client);
