@@ -281,12 +281,12 @@ static int respond_out_of_memory(struct http_request *request,
 static bool write_all(struct http_request *request, const char *bytes,
                       size_t byte_count)
 {
-    /* Write in pieces, to tell a slow client from one that has stalled. */
-    enum { PIECE_BYTES = 256 << 10 };
+    /* Write in chunks, to tell a slow client from one that has stalled. */
+    enum { CHUNK_BYTES = 256 << 10 };
 
     while (byte_count > 0) {
         const size_t count =
-            byte_count < PIECE_BYTES ? byte_count : PIECE_BYTES;
+            byte_count < CHUNK_BYTES ? byte_count : CHUNK_BYTES;
 
         if (response_memory_write(request, bytes, count) != (int)count) {
             return false;

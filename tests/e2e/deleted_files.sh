@@ -19,7 +19,7 @@ puts() { # number, key
 }
 is_gone() { shows "$1" /readyz '*the data directory is gone*'; }
 delete_directory() { # number
-    signal STOP "${pid[$1]}" # or it could recreate a file while rm is at work
+    signal STOP "${pid[$1]}" # or it could recreate a file while rm runs
     rm -r "${directory[$1]}"
     signal CONT "${pid[$1]}"
     wait_until 10 is_gone "$1" || fail "node $1 does not notice: $body"

@@ -71,8 +71,8 @@ static bool is_on_disk(const struct state_tables *tables, uint32_t server,
 
     state_tables_log(tables, tables->servers[server].disk_log, &disk);
     /* A leader may count a copy that damage has destroyed in the meantime. The
-     * vote floor then stands in for the copy, which the check of Leader
-     * Completeness verifies. */
+     * server's vote floor then protects the entry instead; the check of Leader
+     * Completeness verifies that it does. */
     return (i < disk.count && same_entry(&disk, log, i)) ||
            log->terms[i] <= tables->servers[server].vote_floor;
 }

@@ -196,7 +196,7 @@ HTTPS_TEST(unfinished_headers_are_not_completed_by_an_earlier_clients_token)
         earlier, sizeof(earlier),
         "GET /cluster HTTP/1.0\r\nPadding: %0300d\r\n" TOKEN_HEADER "\r\n", 0);
     assert_like(https_exchange(f->port, client, earlier), "HTTP/1.1 200 *");
-    /* The earlier request was first stored behind its greeting. End this one
+    /* The earlier request was first stored after its greeting. End this one
      * just before the line break that preceded the token there. */
     const size_t length =
         greeting_bytes + (size_t)(strstr(earlier, "\r\nX-Consul") - earlier);
