@@ -172,9 +172,9 @@ static void send_chunk(struct test_peer *test_peer, uint64_t round,
                                           }});
 }
 
-/* An InstallSnapshot request without data is a heartbeat too. Chunks with data
- * are never replaced. */
-NET_TEST(newer_heartbeat_replaces_a_queued_snapshot_chunk_that_has_no_data)
+/* An InstallSnapshot request can be marked as a heartbeat, as send_chunk() does
+ * if there is no data. Chunks with data are never replaced. */
+NET_TEST(newer_heartbeat_replaces_a_queued_install_snapshot_heartbeat)
 {
     struct test_peer *a = test_peer_create_open(1, CLUSTER);
     struct test_peer *b = test_peer_create_open(2, CLUSTER);

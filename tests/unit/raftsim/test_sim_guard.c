@@ -58,7 +58,7 @@ static void crash(void *argument)
     fail_msg("sim_guard_abort() returned");
 }
 
-TEST(crash_in_the_raft_core_is_reported_without_ending_the_simulator)
+TEST(aborting_a_guarded_function_returns_the_reason_as_a_violation)
 {
     char violation[64];
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT
  *
- * test_replica_address_update.c - tests how a leader updates the configuration
- * when members restart at different addresses. The configuration must never
- * list an address twice.
+ * test_replica_address_update.c - tests the new member list that a server
+ * builds when members restart at different addresses, and that it would propose
+ * as the leader. The list must never contain an address twice.
  */
 #include "tests/t.h"
 
@@ -104,8 +104,8 @@ static void await_all_corrected(void)
     UNTIL(is_corrected());
 }
 
-TEST_AROUND(leader_updates_the_configuration_when_two_followers_swap_addresses,
-            set_up, tear_down)
+TEST_AROUND(new_member_list_is_correct_after_two_peers_swap_addresses, set_up,
+            tear_down)
 {
     given_listed_addresses(peers[0]->listen, peers[2]->listen,
                            peers[1]->listen);
@@ -115,7 +115,7 @@ TEST_AROUND(leader_updates_the_configuration_when_two_followers_swap_addresses,
 /* Server 1 now listens at the listed address of server 2, so dialing server 2
  * only reaches itself. It must discover that server 2 has moved to the old
  * address of server 1. */
-TEST_AROUND(leader_updates_the_configuration_after_swapping_its_own_address,
+TEST_AROUND(new_member_list_is_correct_after_swapping_addresses_with_a_peer,
             set_up, tear_down)
 {
     struct net_peer_stats peer;
@@ -133,7 +133,7 @@ TEST_AROUND(leader_updates_the_configuration_after_swapping_its_own_address,
  * 3. It cannot dial server 3, so it must rely on the address that server 3
  * advertises.
  */
-TEST_AROUND(leader_updates_the_configuration_when_all_members_rotate_addresses,
+TEST_AROUND(new_member_list_is_correct_after_all_members_rotate_addresses,
             set_up, tear_down)
 {
     given_listed_addresses(peers[1]->listen, peers[2]->listen,
@@ -162,7 +162,7 @@ TEST_AROUND(member_is_not_treated_as_replaced_if_a_peer_takes_its_address,
 /* Server 3 is down, and server 2 now listens at the listed address of server 3.
  * Recording that would list the address twice, so only the address of server 1
  * can be corrected. */
-TEST_AROUND(leader_never_lists_two_members_at_the_same_address, set_up,
+TEST_AROUND(address_is_not_updated_if_two_members_would_then_share_it, set_up,
             tear_down)
 {
     struct raft_change wanted;
@@ -196,8 +196,8 @@ TEST_AROUND(address_of_a_server_that_left_the_cluster_is_not_updated, set_up,
     assert_string_equal(build_update().members[1].address, old);
 }
 
-TEST_AROUND(leader_proposes_no_change_if_all_member_addresses_are_correct,
-            set_up, tear_down)
+TEST_AROUND(no_update_is_needed_if_all_member_addresses_are_correct, set_up,
+            tear_down)
 {
     struct raft_change wanted = {0};
 

@@ -187,7 +187,7 @@ TEST(client_data_that_looks_like_a_log_record_is_not_parsed_as_a_record)
 
 /* ---- Whole files -------------------------------------------------------- */
 
-TEST(file_truncated_after_a_clean_shutdown_is_rejected)
+TEST(file_truncated_after_a_clean_shutdown_is_rejected_if_data_is_lost)
 {
     static const char *const names[] = {"term", "identity", "log-00000001",
                                         "log-00000002"};

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT
  *
- * test_storage_disk_full.c - tests that a full disk does not stop the server:
- * writes wait for free space.
+ * test_storage_disk_full.c - tests that a full disk does not stop the writer
+ * thread: writes wait for free space.
  */
 #include <errno.h>
 #include <sched.h>
@@ -24,8 +24,8 @@ static void append_and_wait(struct storage_fixture *fixture,
     mock_listener_wait(mock_listener, fixture->seq);
 }
 
-/* Starts the writer on a full disk, and uses about half of the preallocated
- * space. */
+/* Starts the writer, which preallocates log space. Then makes the disk full,
+ * and uses about half of that space. */
 static void start_on_full_disk(struct storage_fixture *fixture,
                                struct mock_listener *mock_listener)
 {
