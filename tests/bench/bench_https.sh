@@ -60,10 +60,10 @@ issue_certificate server ca "IP:$host"
 use_certificate server
 curl_flags=(--cacert "$work/ca.pem")
 printf '%0100d' 0 >"$work/value"
-use_nodes $((2 * SERVERS))
+prepare_nodes $((2 * SERVERS))
 start_servers 1 http
 plain_leader=$leader
-start_servers $((SERVERS + 1)) https "${tls[@]}"
+start_servers $((SERVERS + 1)) https "${tls_flags[@]}"
 
 # shellcheck disable=SC2016 # awk expands the fields
 for operation in reads writes; do

@@ -11,7 +11,7 @@ cd "$(dirname "$0")/../.."
 . tests/bench/lib.sh
 
 writes=${BENCH_WRITES:-300000}
-timing=(--snapshot-log-bytes "${BENCH_LOG_BYTES:-8MiB}")
+timing_flags=(--snapshot-log-bytes "${BENCH_LOG_BYTES:-8MiB}")
 
 sizes=() # the peak size of the largest data directory in each fifth, in kilobytes
 

@@ -17,7 +17,7 @@ batch=5000 # keys per request
 writers=16
 overwritten=$((keys / 10)) # the number of keys that the loads write to
 # The threshold is so high that the servers take snapshots only on request.
-timing=(--snapshot-log-bytes 4GiB)
+timing_flags=(--snapshot-log-bytes 4GiB)
 
 now_ms() { echo $(($(date +%s%N) / 1000000)); }
 
@@ -50,7 +50,8 @@ preload() {
         }' >"$work/preload.curl"
     first=$(now_ms)
     codes=$(curl -s -m 60 -K "$work/preload.curl" | sort | uniq -c)
-    [[ $codes =~ ^\ *[0-9]+\ 200$ ]] || fail "not every request of the preload got status 200: $codes"
+    [[ $codes =~ ^\ *[0-9]+\ 200$ ]] ||
+        fail "not every request of the preload got status 200: $codes"
     figure "$keys keys, $batch a request" $(($(now_ms) - first)) ms
     rm -rf "$bodies"
 }
@@ -155,7 +156,7 @@ measure_restart() {
 }
 
 # ---- Adding a fourth server ----------------------------------------------------------
-fourth_is_voter() { [[ $(member_of "$leader" "${raft[4]}" role) == follower ]]; }
+fourth_is_voter() { [[ $(member_field "$leader" "${raft[4]}" role) == follower ]]; }
 
 # Checks that node 4's own state has a sample of 1,000 keys.
 check_keys_of_fourth() {
@@ -179,14 +180,14 @@ measure_adding_server() {
     term=$(stat_of "$leader" term)
     start_write_load "writes, while a fourth node joins"
     first=$(now_ms)
-    request -XPUT "http://${http[leader]}/cluster" -d "$(members_of 1 2 3 4)"
+    request -XPUT "http://${http[leader]}/cluster" -d "$(members_json 1 2 3 4)"
     [[ $status == 200 || $status == 504 ]] || fail "adding node 4 failed: $status $body"
     wait_until 120 fourth_is_voter || fail "node 4 did not become a voter"
     figure "a fourth node, from PUT /cluster to voter" \
         $(($(now_ms) - first)) ms
     end_load
-    same "the term" "$(stat_of "$leader" term)" "$term"
-    same "the leader" "$(stat_of "$leader" state)" Leader
+    assert_equal "the term" "$(stat_of "$leader" term)" "$term"
+    assert_equal "the leader" "$(stat_of "$leader" state)" Leader
     wait_until 60 caught_up 4 || fail "node 4 did not catch up"
     check_keys_of_fourth
     grep -q 'installed a snapshot' "${log[4]}" ||
@@ -251,7 +252,7 @@ measure_small_writes() {
             --keys 1 --warmup 0
         run_large_requests
         end_load
-        same "the term" "$(stat_of "$leader" term)" "$term"
+        assert_equal "the term" "$(stat_of "$leader" term)" "$term"
         put_quarter d
     done
     figure "longest small write alone: median" \

@@ -10,7 +10,7 @@ cd "$(dirname "$0")/../.."
 . tests/bench/lib.sh
 
 keys=${BENCH_KEYS:-100000}
-timing=(--election-timeout 1000)
+timing_flags=(--election-timeout 1000)
 
 # Records the highest peak memory use among the three servers.
 record_peak_memory() { # label

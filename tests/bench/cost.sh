@@ -16,7 +16,7 @@ baseline=$(dirname "$0")/cost.baseline
 count=1000 # requests per load
 # Heartbeats are infrequent because they add to the counts. Elections take longer still to
 # start, so that the lease survives when a busy machine delays some heartbeats.
-timing=(--election-timeout 2000-4000 --heartbeat 500 ${LAB:+--lab})
+timing_flags=(--election-timeout 2000-4000 --heartbeat 500 ${LAB:+--lab})
 export RAFTD_HTTP_WORKERS=8
 
 load() { # write, read or leased
@@ -34,7 +34,7 @@ start_under() { # tool with its arguments, number of servers
     local i
     printf '#!/bin/sh\nexec %s "$@"\n' "$1 '$RAFTD'" >"$work/tool"
     chmod +x "$work/tool"
-    use_nodes "$2"
+    prepare_nodes "$2"
     for ((i = 2; i <= $2; i++)); do start_node "$i"; done
     RAFTD=$work/tool start_node 1
     wait_ready 60 || fail "the servers did not become ready"
@@ -128,4 +128,5 @@ awk -F ': ' '
     }
     END { exit bad > 0 }
 ' "$baseline" "$work/measured" ||
-    fail "a request costs more than the baseline allows; if that is intended, run: make cost-baseline"
+    fail \
+    "a request costs more than the baseline allows; if that is intended, run: make cost-baseline"

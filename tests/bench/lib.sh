@@ -15,7 +15,7 @@ unset RAFTD_HTTP_WORKERS
 eval "$raftd_variables"
 mkdir -p "$BUILD/bench"
 
-timing=()             # extra options for each raftd
+timing_flags=()             # extra options for each raftd
 ROWS=$work/rows.jsonl # the results, one row per line
 errors=0              # the number of loads in which a request failed
 loader=''             # the process ID of a raftbench in the background
@@ -40,7 +40,7 @@ stop_nodes() {
 choose_addresses() {
     port=${reserved##*.}
     http=() raft=() directory=() log=() pid=()
-    use_nodes 3
+    prepare_nodes 3
     targets=$(IFS=, && echo "${http[*]}")
 }
 

@@ -92,7 +92,7 @@ start_system() {
     local node _ gossip_port=()
     choose_addresses
     for node in 1 2 3; do
-        free_port
+        pick_free_port
         gossip_port[node]=$port
     done
     for node in 1 2 3; do

@@ -72,7 +72,7 @@ check_write() {
     } | sort -u >"$work/stops" || fail "a description of a write names no function"
     log_calls >"$work/commands"
     export RAFTD_HTTP_WORKERS=8 # gdb stops every thread at each hit
-    use_nodes 2
+    prepare_nodes 2
     start_node_in_gdb 1
     start_node_in_gdb 2
     wait_ready 20 || fail "the servers do not get ready"

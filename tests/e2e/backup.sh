@@ -14,25 +14,25 @@ for i in {1..500}; do
     pairs+="${pairs:+,}\"k$i\":\"v$i\""
 done
 request -L "http://${http[follower]}/key" -d "{$pairs}"
-same "500 keys are written" "$status" 200
+assert_equal "500 keys are written" "$status" 200
 backup=$work/backup.snap
 back_up() { # further curl arguments; prints the status
     curl -sS -m 60 -w '%{http_code}' "$@" "http://${http[follower]}/cluster/backup"
 }
-same "a follower redirects a backup request" "$(back_up -o "$work/answer")" 307
-same "a backup that follows the redirect" "$(back_up -L -o "$backup")" 200
-same "a second backup without new writes is identical" "$(back_up -L -o "$work/again"):$(
+assert_equal "a follower redirects a backup request" "$(back_up -o "$work/answer")" 307
+assert_equal "a backup that follows the redirect" "$(back_up -L -o "$backup")" 200
+assert_equal "a second backup without new writes is identical" "$(back_up -L -o "$work/again"):$(
     cmp "$backup" "$work/again"
 )" 200:
-code=0
-said=$("${RAFTD%/*}/raftctl" --server "${http[leader]}" backup - 2>&1 1</dev/null) || code=$?
-like "raftctl backup to an unwritable stdout" "$code:$said" \
+exit_code=0
+output=$("${RAFTD%/*}/raftctl" --server "${http[leader]}" backup - 2>&1 1</dev/null) || exit_code=$?
+assert_matches "raftctl backup to an unwritable stdout" "$exit_code:$output" \
     "1:raftctl: cannot save*${http[leader]}*Bad file descriptor"
-code=0
-said=$("${RAFTD%/*}/raftctl" --server "${http[leader]}" member 2>&1 1</dev/null) || code=$?
-like "raftctl member to an unwritable stdout" "$code:$said" \
+exit_code=0
+output=$("${RAFTD%/*}/raftctl" --server "${http[leader]}" member 2>&1 1</dev/null) || exit_code=$?
+assert_matches "raftctl member to an unwritable stdout" "$exit_code:$output" \
     "1:raftctl: cannot write*Bad file descriptor"
-old_cluster=$(cluster_of "$leader")
+old_cluster=$(cluster_id_of "$leader")
 
 modify_index() { # node; prints the ModifyIndex of k1
     request "http://${http[$1]}/v1/kv/k1"
@@ -40,42 +40,44 @@ modify_index() { # node; prints the ModifyIndex of k1
     echo "${body%%[!0-9]*}"
 }
 request -L "http://${http[leader]}/key" -d '{"k1":"lost"}'
-same "a write after the backup" "$status" 200
+assert_equal "a write after the backup" "$status" 200
 seen=$(modify_index "$leader")
 
 restore() { # file, directory, further arguments
     run_raftd --restore "$@"
 }
 restore "$backup" "${directory[leader]}"
-same "restore into a running node's directory: exit code" "$code" 69
+assert_equal "restore into a running node's directory: exit code" "$exit_code" 69
 for i in 1 2 3; do kill_node "$i"; done
 restore "$backup" "${directory[1]}"
-same "restore into a used directory: exit code" "$code" 78
-like "restore into a used directory: message" "$said" "*${directory[1]}*already*"
+assert_equal "restore into a used directory: exit code" "$exit_code" 78
+assert_matches "restore into a used directory: message" "$output" "*${directory[1]}*already*"
 rm -r "${directory[@]}"
 
 # Two invalid backups: one with a corrupt byte, and the body of the redirect above.
 { head -c 3000 "$backup" && printf x && tail -c +3002 "$backup"; } >"$work/bad"
 for file in bad answer; do
     restore "$work/$file" "$work/none"
-    same "restore from the file '$file': exit code" "$code" 76
-    like "restore from the file '$file': message" "$said" "raftd: $work/$file*GET /cluster/backup*"
+    assert_equal "restore from the file '$file': exit code" "$exit_code" 76
+    assert_matches "restore from the file '$file': message" \
+        "$output" "raftd: $work/$file*GET /cluster/backup*"
 done
 [[ ! -e $work/none ]] || fail "a failed restore created the directory"
 
 # ---- The new cluster -------------------------------------------------------------
 restore "$backup" "${directory[1]}" -raddr "${raft[1]}"
-same "restore: exit code" "$code" 0
-like "restore: the next steps are printed" "$said" "*Now start this server*PUT /cluster*"
+assert_equal "restore: exit code" "$exit_code" 0
+assert_matches "restore: the next steps are printed" \
+    "$output" "*Now start this server*PUT /cluster*"
 start_node 1
 wait_ready 10 || fail "the restored node does not become ready"
 find_leader || fail "no leader"
-like "the new cluster's id" "$(cluster_of 1)" "????????????????"
-[[ $(cluster_of 1) != "$old_cluster" ]] || fail "the restored cluster has the old cluster's id"
+assert_matches "the new cluster's id" "$(cluster_id_of 1)" "????????????????"
+[[ $(cluster_id_of 1) != "$old_cluster" ]] || fail "the restored cluster has the old cluster's id"
 start_node 2
 start_node 3
-request -XPUT "http://${http[1]}/cluster" -d "$(members_of 1 2 3)"
-same "adding two empty nodes" "$status" 200
+request -XPUT "http://${http[1]}/cluster" -d "$(members_json 1 2 3)"
+assert_equal "adding two empty nodes" "$status" 200
 has_all_keys() { # node; reads its local copy
     curl -sS -m 60 -w '\n' \
         "http://${http[$1]}/key?level=stale&key=k[1-500]" >"$work/found"
@@ -90,9 +92,9 @@ done
 now=$(modify_index 1)
 ((now > seen)) || fail "index $now is not above that of the lost write, $seen"
 request -XPUT "http://${http[2]}/v1/kv/k1?cas=$seen" -d mine
-same "a compare-and-set on the lost write's index fails" "$body" false
+assert_equal "a compare-and-set on the lost write's index fails" "$body" false
 request "http://${http[3]}/v1/kv/k1?index=$seen&wait=1m"
-like "a blocking query on the lost write's index returns the new index" "$body" "*:$now*"
+assert_matches "a blocking query on the lost write's index returns the new index" "$body" "*:$now*"
 request -L "http://${http[2]}/key" -d '{"k1":"new"}'
-same "a write to the restored cluster" "$status" 200
+assert_equal "a write to the restored cluster" "$status" 200
 finish

@@ -11,7 +11,7 @@
 
 start_cluster 3
 request -L "http://${http[leader]}/key" -d '{"from":"backup"}'
-same "a write" "$status" 200
+assert_equal "a write" "$status" 200
 curl -sSfL -m 60 -o "$work/backup" "http://${http[leader]}/cluster/backup"
 for i in 1 2 3; do kill_node "$i"; done
 
@@ -20,21 +20,21 @@ restore() { # nodes
     for i in "$@"; do
         rm -rf "${directory[i]}"
         run_raftd --restore "$work/backup" -raddr "${raft[i]}" "${directory[i]}"
-        same "restoring node $i: $said" "$code" 0
+        assert_equal "restoring node $i: $output" "$exit_code" 0
     done
 }
 start_restored() { # node, further arguments
     local i=$1
     shift
     "$RAFTD" -id "node$i" -haddr "${http[i]}" -raddr "${raft[i]}" \
-        "${timing[@]}" "$@" "${directory[i]}" </dev/null 2>>"${log[i]}" &
+        "${timing_flags[@]}" "$@" "${directory[i]}" </dev/null 2>>"${log[i]}" &
     pid[i]=$!
 }
 write_own_name() { # node
     request -L "http://${http[$1]}/key" -d "{\"from\":\"node$1\"}"
 }
 read_value() { # node; prints "status:value"
-    local status head body
+    local status headers body
     request -L "http://${http[$1]}/key?key=from&level=consistent"
     echo "$status:$body"
 }
@@ -54,8 +54,8 @@ for flags in "-join ${http[1]},${http[2]},${http[3]}" "--peers $peers"; do
     done
     wait_until 20 form_one_cluster 1 2 3 || fail "$flags: the nodes do not form one cluster"
     write_own_name 2
-    same "$flags: a write" "$status" 200
-    same "$flags: a read at another node" "$(read_value 3)" 200:node2
+    assert_equal "$flags: a write" "$status" 200
+    assert_equal "$flags: a read at another node" "$(read_value 3)" 200:node2
     for i in 1 2 3; do kill_node "$i"; done
 done
 
@@ -66,15 +66,15 @@ wait_ready 20 || fail "the restored nodes do not become ready on their own"
 start_uninitialized 4 -bootstrap
 wait_until 10 is_ready 4 || fail "node 4 does not become ready"
 request "http://${http[4]}/key" -d '{"from":"node4"}'
-request -XPUT "http://${http[4]}/cluster" -d "$(members_of 4 1)"
-same "an unrelated cluster cannot add a restored node" "$status" 502
-same "the restored node keeps its data" "$(read_value 1)" 200:backup
+request -XPUT "http://${http[4]}/cluster" -d "$(members_json 4 1)"
+assert_equal "an unrelated cluster cannot add a restored node" "$status" 502
+assert_equal "the restored node keeps its data" "$(read_value 1)" 200:backup
 kill_node 4
 request "http://${http[1]}/cluster/backup"
-same "a restored node can be backed up at once" "$status" 200
+assert_equal "a restored node can be backed up at once" "$status" 200
 for i in 1 2; do
     write_own_name "$i"
-    same "a write to node $i, which has no peers" "$status" 200
+    assert_equal "a write to node $i, which has no peers" "$status" 200
 done
 for i in 1 2; do kill_node "$i"; done
 for i in 1 2; do start_restored "$i" -join "${http[1]},${http[2]}"; done
@@ -86,17 +86,17 @@ stays=2
 [[ $(<"$work/refuses") == "${log[1]}" ]] || stays=1
 refuses=$((3 - stays))
 wait_until 20 is_ready "$stays" || fail "neither node serves"
-same "the serving node has its own data" "$(read_value "$stays")" "200:node$stays"
+assert_equal "the serving node has its own data" "$(read_value "$stays")" "200:node$stays"
 write_own_name "$refuses"
-same "a write to the other node" "$status" 503
+assert_equal "a write to the other node" "$status" 503
 request "http://${http[refuses]}/readyz"
-like "the other node's /readyz" "$status:$body" "503:${http[stays]} *same data*"
+assert_matches "the other node's /readyz" "$status:$body" "503:${http[stays]} *same data*"
 
 # ---- A freshly restored server joins one that has accepted writes --------------
 kill_node "$refuses"
 restore "$refuses"
 start_restored "$refuses" -join "${http[stays]}"
 wait_until 20 form_one_cluster 1 2 || fail "a restored server does not join the one with writes"
-same "the joined node has the other's write" "$(read_value "$refuses")" "200:node$stays"
+assert_equal "the joined node has the other's write" "$(read_value "$refuses")" "200:node$stays"
 
 finish

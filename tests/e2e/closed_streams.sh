@@ -8,7 +8,7 @@
 
 programs=${RAFTD%/*}
 
-use_nodes 1
+prepare_nodes 1
 "$RAFTD" -id node1 -haddr "${http[1]}" -raddr "${raft[1]}" --peers "$peers" \
     "${directory[1]}" <&- >&- 2>&- &
 pid[1]=$!
@@ -18,23 +18,23 @@ export RAFTCTL_SERVER=${http[1]}
 # raftctl must fail on a closed stream, rather than store an empty value or discard a
 # backup.
 "$programs/raftctl" put key value
-code=0
-"$programs/raftctl" put key - <&- 2>/dev/null || code=$?
-same "put from a closed input" "$code:$("$programs/raftctl" get key)" 1:value
-code=0
-"$programs/raftctl" backup - >&- 2>/dev/null || code=$?
-same "backup to a closed output" "$code" 1
+exit_code=0
+"$programs/raftctl" put key - <&- 2>/dev/null || exit_code=$?
+assert_equal "put from a closed input" "$exit_code:$("$programs/raftctl" get key)" 1:value
+exit_code=0
+"$programs/raftctl" backup - >&- 2>/dev/null || exit_code=$?
+assert_equal "backup to a closed output" "$exit_code" 1
 # shellcheck disable=SC2016 # expanded by the inner shell
 "$programs/raftctl" lock lock sh -c 'test -c /dev/fd/0 -a -c /dev/fd/1; exit $((7 + $?))' \
-    <&- >&- 2>&- || code=$?
-same "the streams of a lock's command are /dev/null" "$code" 7
+    <&- >&- 2>&- || exit_code=$?
+assert_equal "the streams of a lock's command are /dev/null" "$exit_code" 7
 
 stop_node 1
-same "raftd's exit code" "$code" 0
+assert_equal "raftd's exit code" "$exit_code" 0
 # If the lock file had become descriptor 1 or 2, it would contain log lines.
-same "raftd's lock file" "$(<"${directory[1]}/lock")" ''
+assert_equal "raftd's lock file" "$(<"${directory[1]}/lock")" ''
 
 # The same must hold for a program that embeds the library, such as the locks example.
 echo list | "$programs/locks" "$work/library" "${raft[1]}" "${raft[1]}" >&- 2>&-
-same "the library's lock file" "$(<"$work/library/lock")" ''
+assert_equal "the library's lock file" "$(<"$work/library/lock")" ''
 finish

@@ -12,7 +12,7 @@
 . "$(dirname "$0")/lib/compat.bash"
 
 start() { # node
-    run_node "$1" "$demo/raftd" -id "node$1" -haddr "${http[$1]}" \
+    start_with_command "$1" "$program_dir/raftd" -id "node$1" -haddr "${http[$1]}" \
         -raddr "${raft[$1]}" "d$1"
 }
 dead=127.0.0.1:1
@@ -43,21 +43,22 @@ expect_join_to_fail() { # node
     mkdir "$work"
     before=$(stat_of "$1" latest_configuration)
     term=$(stat_of "$1" term)
-    same "$what: no peers at the start" "$(stat_of "$1" num_peers)" 0
-    aside send_join "$1"
-    while is_running "$asked"; do
+    assert_equal "$what: no peers at the start" "$(stat_of "$1" num_peers)" 0
+    in_background send_join "$1"
+    while is_running "$request_pid"; do
         request "http://${http[$1]}/key" -d "{\"n\":\"$count\"}"
-        same "$what: a write during the join" "$status" 200
+        assert_equal "$what: a write during the join" "$status" 200
         count=$((count + 1))
-        ! is_running "$asked" || meanwhile=$count
+        ! is_running "$request_pid" || meanwhile=$count
         sleep 0.2 # leaves CPU time for other tests
     done
     wait_for_response
-    same "$what" "$status" "${statuses[$1]}"
-    like "$what" "$body" "${bodies[$1]}"
+    assert_equal "$what" "$status" "${statuses[$1]}"
+    assert_matches "$what" "$body" "${bodies[$1]}"
     ((meanwhile > 0)) || fail "$what: no write completed during the join"
-    same "$what: the membership is unchanged" "$(stat_of "$1" latest_configuration)" "$before"
-    same "$what: the term is unchanged" "$(stat_of "$1" term)" "$term"
+    assert_equal "$what: the membership is unchanged" \
+        "$(stat_of "$1" latest_configuration)" "$before"
+    assert_equal "$what: the term is unchanged" "$(stat_of "$1" term)" "$term"
     echo "$what: $meanwhile writes during the join"
     echo $((passed - count + 1)) >"$work/passed"
 }
@@ -65,14 +66,14 @@ start_all 5
 wait_ready 10 || fail "not every node becomes its own leader"
 for i in 1 2 3 4 5; do
     expect_join_to_fail "$i" &
-    others+=($!)
+    background_pids+=($!)
 done
-for p in "${others[@]}"; do
+for p in "${background_pids[@]}"; do
     wait "$p" || fail "a check of one demo failed: see above"
 done
 for i in 1 2 3 4 5; do
     passed=$((passed + $(cat "$work/$i/passed")))
     request -XPOST "http://${http[i]}/key" -d '{"last":"1"}'
-    answers "${demos[i]}: a write after the failed join" 200 ""
+    assert_response "${demos[i]}: a write after the failed join" 200 ""
 done
 finish

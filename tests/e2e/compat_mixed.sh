@@ -17,12 +17,12 @@ export RAFTD_REQUEST_TIMEOUT=4000
 
 start() { # node; 1 starts like hraftd and raftdb, 2 like raft-kv, 3 like raft-example
     case $1 in
-    1) run_node 1 "$demo/hraftd" -id node1 -haddr ":${http[1]#*:}" \
+    1) start_with_command 1 "$program_dir/hraftd" -id node1 -haddr ":${http[1]#*:}" \
         -raddr ":${raft[1]#*:}" d1 ;;
-    2) run_node 2 PORT="${http[2]#*:}" BIND="${raft[2]}" JOIN="${http[1]}" \
-        DATA_DIR=d2 "$demo/raftd" ;;
-    3) run_node 3 SERVER_PORT="${http[3]#*:}" RAFT_PORT="${raft[3]#*:}" \
-        RAFT_NODE_ID=node3 RAFT_VOL_DIR=d3 "$demo/raftd" ;;
+    2) start_with_command 2 PORT="${http[2]#*:}" BIND="${raft[2]}" JOIN="${http[1]}" \
+        DATA_DIR=d2 "$program_dir/raftd" ;;
+    3) start_with_command 3 SERVER_PORT="${http[3]#*:}" RAFT_PORT="${raft[3]#*:}" \
+        RAFT_NODE_ID=node3 RAFT_VOL_DIR=d3 "$program_dir/raftd" ;;
     esac
 }
 start_all 3
@@ -34,8 +34,8 @@ node_3_joins() { # retried after a 504, which a busy machine can cause
     [[ $status != 504 ]]
 }
 wait_until 20 node_3_joins || fail "node 3 joins: $status $body"
-same "node 3 joins" "$status" 200
-wait_members 3
+assert_equal "node 3 joins" "$status" 200
+wait_for_members 3
 L=http://${http[$leader]}
 F=http://${http[$follower]}
 
@@ -44,9 +44,9 @@ F=http://${http[$follower]}
 read_through_every_api() { # key; the value as plain text, as JSON, and as a JSON string
     local url
     request "$L/key?key=$1"
-    answers "$1 by raft-kv-demo" 200 "$2"
+    assert_response "$1 by raft-kv-demo" 200 "$2"
     request "$L/key/$1"
-    answers "$1 by hraftd and raftdb" 200 "{\"$1\":$4}"
+    assert_response "$1 by hraftd and raftdb" 200 "{\"$1\":$4}"
     for url in "$L" "$F"; do
         expect_eventual_body "$1 by raft-example" "{\"data\":{\"key\":\"$1\",\"value\":$3},\
 \"message\":\"success fetching data\"}" "$url/store/$1"
@@ -55,7 +55,7 @@ read_through_every_api() { # key; the value as plain text, as JSON, and as a JSO
 }
 write() { # path, body
     request -L -XPOST "$F$1" -d "$2"
-    same "$1 $2" "$status" 200
+    assert_equal "$1 $2" "$status" 200
 }
 write /key '{"key":"A","value":"a demo"}'
 read_through_every_api A 'a demo' '"a demo"' '"a demo"'
@@ -69,9 +69,9 @@ write /keys/D/ '{"value":"12"}'
 read_through_every_api D 12 '"12"' '"12"'
 delete_key() { # key, arguments of request
     request -L -XDELETE "${@:2}"
-    same "deleting $1" "$status" 200
+    assert_equal "deleting $1" "$status" 200
     request -L "$F/key?key=$1"
-    same "reading $1 after its deletion" "$status" 404
+    assert_equal "reading $1 after its deletion" "$status" 404
 }
 delete_key A "$F/store/A"
 delete_key B "$F/keys/B/"
@@ -81,7 +81,7 @@ delete_key D "$F/key?key=D"
 # ---- Requests to /key that could belong to more than one demo ------------------
 expect_value() { # key, value
     request "$L/key/$1"
-    answers "$1" 200 "{\"$1\":\"$2\"}"
+    assert_response "$1" 200 "{\"$1\":\"$2\"}"
 }
 write /key '{"value":"v","key":"one"}'
 expect_value one v
@@ -108,32 +108,32 @@ for bad in '/key?as=pair {"key":"six"}' '/key?as=list {"six":"6"}' \
     '/key {"key":"six","value":6}' '/key {"six":"6","seven":7}' '/key ["six"]' \
     '/key {"six":"6"' '/key {"":"six"}' '/key {"key":"","value":"six"}'; do
     request -XPOST "$L${bad%% *}" -d "${bad#* }"
-    same "$bad" "$status" 400
+    assert_equal "$bad" "$status" 400
     expect_value six ''
 done
 request -XPOST "$L/key" -d ''
-same "an empty body" "$status" 400
+assert_equal "an empty body" "$status" 400
 request -XPOST "$L/key"
-same "no body" "$status" 400
+assert_equal "no body" "$status" 400
 request "$L/key/one?key=five"
-answers "a key in the path overrides one in the query" 200 '{"one":"v"}'
+assert_response "a key in the path overrides one in the query" 200 '{"one":"v"}'
 request -XDELETE "$L/key/one?key=five"
-same "a deletion with keys in both the path and the query" "$status" 200
+assert_equal "a deletion with keys in both the path and the query" "$status" 200
 expect_value one ''
 expect_value five v5
 request "$L/key/?key=five"
-answers "an empty key in the path falls back to the query" 200 v5
+assert_response "an empty key in the path falls back to the query" 200 v5
 request "$L/key/"
-same "no key in either the path or the query" "$status" 400
+assert_equal "no key in either the path or the query" "$status" 400
 request "$L/keyfoo"
-same "a path that only begins with /key" "$status" 404
+assert_equal "a path that only begins with /key" "$status" 404
 write /key '{"a/b":"slash"}'
 request "$L/key/a%2Fb"
-answers "a key with an encoded slash" 200 '{"a/b":"slash"}'
+assert_response "a key with an encoded slash" 200 '{"a/b":"slash"}'
 request "$L/keys/a%2Fb/"
-answers "a key with an encoded slash, through raft-kv's API" 200 '{"value":"slash"}'
+assert_response "a key with an encoded slash, through raft-kv's API" 200 '{"value":"slash"}'
 request "$L/key/a%00b"
-same "a key with a NUL byte" "$status" 400
+assert_equal "a key with a NUL byte" "$status" 400
 
 # ---- Failovers under a load that uses every route ------------------------------
 # Each worker sends requests of every API to one node. It writes each key once, and
@@ -205,7 +205,7 @@ follows() { [[ $(stat_of "$1" state) == Follower ]]; }
 write_to_old_leader() { # arguments of add_request
     local base=http://${http[old]} next=''
     { add_request "$@" | curl -s -K - >>"$work/answers.alone" || true; } &
-    others+=($!)
+    background_pids+=($!)
 }
 
 # Kills both followers, and sends the leader writes that it cannot commit. On a busy
@@ -235,10 +235,10 @@ fail_over_twice() { # round
     until isolate_leader "alone$1t$((++try))"; do
         ((try < 5)) || fail "no write reached the isolated leader"
     done
-    signal STOP "${pid[old]}"
+    send_signal STOP "${pid[old]}"
     for i in "${rest[@]}"; do start "$i"; done
     wait_until 10 one_leads "${rest[@]}" || fail "no new leader"
-    signal CONT "${pid[old]}"
+    send_signal CONT "${pid[old]}"
     wait_until 5 follows "$old" || fail "the old leader does not follow"
     find_leader || fail "no leader"
     old=$leader
@@ -251,28 +251,29 @@ begin=$SECONDS round=0
 for worker in 1 2 3 4 5 6; do
     : >"$work/answers.$worker"
     run_worker "$worker" &
-    others+=($!)
+    background_pids+=($!)
 done
 while :; do
     wait_until 10 has_more_puts $(($(count_puts) + 30)) || fail "the workers' writes do not succeed"
     fail_over_twice $((++round))
     ((SECONDS < begin + SECONDS_OF_LOAD)) || break
 done
-wait_until 10 has_more_puts $(($(count_puts) + 30)) || fail "writes do not succeed after the failovers"
+wait_until 10 has_more_puts $(($(count_puts) + 30)) ||
+    fail "writes do not succeed after the failovers"
 touch "$work/enough"
-wait "${others[@]}" || fail "a worker failed"
-others=()
+wait "${background_pids[@]}" || fail "a worker failed"
+background_pids=()
 for i in 1 2 3; do
     is_running "${pid[i]}" || fail "node $i is dead"
     passed=$((passed + 1))
 done
-wait_members 3
+wait_for_members 3
 
 # Only the statuses listed here are acceptable. 000 means that the server was down, and
 # 307 that it redirected to a server that was down.
 cat "$work"/answers.* >"$work/answers"
 known='^(000|200|307|400|404|409|422|502|503|504) '
-same "responses with an unexpected status" "$(grep -vE "$known" "$work/answers")" ""
+assert_equal "responses with an unexpected status" "$(grep -vE "$known" "$work/answers")" ""
 awk '{n[$1]++} END {for (s in n) printf "%s of %s  ", n[s], s; print ""}' \
     "$work/answers"
 

@@ -17,11 +17,11 @@ export RAFTD_REQUEST_TIMEOUT=4000
 start() { # node
     local port=${http[$1]#*:}
     case $1 in
-    1) run_node 1 PORT="$port" BIND="${raft[1]}" BOOTSTRAP=True DATA_DIR=d1 \
-        "$demo/raftd" ;;
-    2) run_node 2 PORT="$port" "$demo/raftd" --bind "${raft[2]}" \
+    1) start_with_command 1 PORT="$port" BIND="${raft[1]}" BOOTSTRAP=True DATA_DIR=d1 \
+        "$program_dir/raftd" ;;
+    2) start_with_command 2 PORT="$port" "$program_dir/raftd" --bind "${raft[2]}" \
         --join "${http[1]}" --datadir d2 ;;
-    3) run_node 3 PORT="$port" BOOTSTRAP=False "$demo/raftd" \
+    3) start_with_command 3 PORT="$port" BOOTSTRAP=False "$program_dir/raftd" \
         --bind "${raft[3]}" --datadir d3 ;;
     esac
 }
@@ -42,40 +42,40 @@ expect_status_line() { # node, pattern
 no_leader='{"error":"only leader can write to the storage","code":"some_code",'
 
 # ---- Node 2 before node 1 ----------------------------------------------------
-mkdir "$home"
-use_nodes 3
+mkdir "$start_dir"
+prepare_nodes 3
 start 2
 wait_until 3 is_up 2 || fail "node 2 alone is not up"
 request "http://${http[2]}/keys/foo/"
-answers "a read from node 2 alone" 200 '{"value":""}'
+assert_response "a read from node 2 alone" 200 '{"value":""}'
 expect_content_type "a read from node 2 alone" application/json
 post 2 /keys/foo/ '{"value":"1"}'
-same "a write to node 2 alone" "$status" 503
-like "a write to node 2 alone" "$body" "$no_leader*}"
+assert_equal "a write to node 2 alone" "$status" 503
+assert_matches "a write to node 2 alone" "$body" "$no_leader*}"
 expect_status_line 2 'Follower leader='
 kill_node 2
 start 2
 start 3
 start 1
-wait_until 20 has_peers 1 || fail "node 2 does not join"
-same "node 1 leads" "$leader" 1
+wait_until 20 leader_has_peers 1 || fail "node 2 does not join"
+assert_equal "node 1 leads" "$leader" 1
 wait_until 3 is_up 3 || fail "node 3 is not up"
 post 2 /cluster/join/ "{\"address\":\"${raft[3]}\"}"
-answers "joining node 3, through node 2" 200 '{}'
+assert_response "joining node 3, through node 2" 200 '{}'
 expect_content_type "joining node 3" application/json
 post 1 /cluster/join "{\"address\":\"${raft[3]}\"}"
-answers "joining node 3 again" 200 '{}'
+assert_response "joining node 3 again" 200 '{}'
 post 1 /cluster/join/ '{"port":3}'
-same "a join without an address" "$status" 400
-like "a join without an address" "$body" '{"error":"*"}'
-wait_members 3
-same "the members are named after their Raft addresses" \
-    "$(names_of 1 | tr ' ' '\n' | sort)" "$(printf '%s\n' "${raft[@]}" | sort)"
+assert_equal "a join without an address" "$status" 400
+assert_matches "a join without an address" "$body" '{"error":"*"}'
+wait_for_members 3
+assert_equal "the members are named after their Raft addresses" \
+    "$(member_names 1 | tr ' ' '\n' | sort)" "$(printf '%s\n' "${raft[@]}" | sort)"
 
 # ---- Keys --------------------------------------------------------------------
 for i in 3 2 1; do
     post "$i" "/keys/foo/" "{\"value\":\"bar $i\"}"
-    answers "a write on node $i" 200 "{\"value\":\"bar $i\"}"
+    assert_response "a write on node $i" 200 "{\"value\":\"bar $i\"}"
     expect_content_type "a write on node $i" application/json
 done
 for i in 1 2 3; do
@@ -83,26 +83,26 @@ for i in 1 2 3; do
         "http://${http[i]}/keys/foo/"
 done
 request "http://${http[1]}/keys/foo"
-answers "a read without the trailing slash" 200 '{"value":"bar 1"}'
+assert_response "a read without the trailing slash" 200 '{"value":"bar 1"}'
 for body_text in '' '{' '[]' '"bar"' '{"value":1}' '{"val":"bar"}'; do
     post 2 /keys/foo/ "$body_text"
-    same "the body '$body_text'" "$status" 400
-    like "the body '$body_text'" "$body" '{"error":"*"}'
+    assert_equal "the body '$body_text'" "$status" 400
+    assert_matches "the body '$body_text'" "$body" '{"error":"*"}'
 done
 request "http://${http[1]}/keys/foo/"
-answers "the rejected bodies changed nothing" 200 '{"value":"bar 1"}'
+assert_response "the rejected bodies changed nothing" 200 '{"value":"bar 1"}'
 post 1 /keys/ '{"value":"1"}'
-same "an empty key" "$status" 404
+assert_equal "an empty key" "$status" 404
 request "http://${http[1]}/keys/"
-same "reading an empty key" "$status" 404
+assert_equal "reading an empty key" "$status" 404
 for state in present absent; do
     request -XDELETE "http://${http[3]}/keys/foo/"
-    answers "deleting a key that is $state" 200 '{"value":""}'
+    assert_response "deleting a key that is $state" 200 '{"value":""}'
 done
 request "http://${http[1]}/keys/foo/"
-answers "the deleted key" 200 '{"value":""}'
+assert_response "the deleted key" 200 '{"value":""}'
 post 1 /keys/kept/ '{"value":"till the end"}'
-same "a write that must survive the restarts below" "$status" 200
+assert_equal "a write that must survive the restarts below" "$status" 200
 
 expect_status_line 1 "Leader leader=${raft[1]}"
 for i in 2 3; do expect_status_line "$i" "Follower leader=${raft[1]}"; done
@@ -119,27 +119,27 @@ write_without_quorum() { # a number that makes the key unique
     request "http://${http[1]}/keys/lost$1/" -d "{\"value\":\"$1\"}"
     echo "$status" >>"$work/codes"
 }
-signal KILL "${pid[2]}"
-signal KILL "${pid[3]}"
+send_signal KILL "${pid[2]}"
+send_signal KILL "${pid[3]}"
 for i in 1 2 3 4 5 6; do
     write_without_quorum "$i" &
-    others+=($!)
+    background_pids+=($!)
 done
 for i in 2 3; do kill_node "$i"; done
-wait "${others[@]}"
-others=()
-same "writes without a quorum" "$(grep -c . "$work/codes")" 6
-same "none of those writes is acknowledged" "$(grep -cEx '503|504' "$work/codes")" 6
+wait "${background_pids[@]}"
+background_pids=()
+assert_equal "writes without a quorum" "$(grep -c . "$work/codes")" 6
+assert_equal "none of those writes is acknowledged" "$(grep -cEx '503|504' "$work/codes")" 6
 post 1 /keys/lost/ '{"value":"1"}'
-same "a later write" "$status" 503
-like "a later write" "$body" "$no_leader*1 of 3 members up*}"
-like "a later write: Retry-After" "$(header retry-after)" '[0-9]*'
+assert_equal "a later write" "$status" 503
+assert_matches "a later write" "$body" "$no_leader*1 of 3 members up*}"
+assert_matches "a later write: Retry-After" "$(response_header retry-after)" '[0-9]*'
 request "http://${http[1]}/keys/kept/"
-answers "a local read without a quorum" 200 '{"value":"till the end"}'
+assert_response "a local read without a quorum" 200 '{"value":"till the end"}'
 
 for i in 1 2 3; do kill_node "$i"; done
 for i in 1 2 3; do
-    same "every status line of node $i is well formed" \
+    assert_equal "every status line of node $i is well formed" \
         "$(count_status_lines "$i" '.*')" "$(count_status_lines "$i" \
             '(Leader|Follower|Candidate) leader=(127\.0\.0\.1:[0-9]+)?')"
 done
@@ -148,17 +148,17 @@ done
 start 1
 wait_until 3 is_up 1 || fail "node 1 alone is not up"
 request "http://${http[1]}/keys/kept/"
-same "a local read, alone after a restart" "$status" 503
-like "that read's error" "$body" \
+assert_equal "a local read, alone after a restart" "$status" 503
+assert_matches "that read's error" "$body" \
     '{"error":"no leader is known: 1 of 3*2 needed*"}'
 request "http://${http[1]}/keys/kept/?level=stale"
-same "a stale read, alone after a restart" "$status" 200
+assert_equal "a stale read, alone after a restart" "$status" 200
 kill_node 1
-start_again 1 2 3
+kill_and_restart 1 2 3
 for i in 1 2 3; do
     expect_eventual_body "an earlier write, on node $i" '{"value":"till the end"}' \
         "http://${http[i]}/keys/kept/"
 done
 post "$follower" /keys/foo/ '{"value":"again"}'
-answers "a write on a follower" 200 '{"value":"again"}'
+assert_response "a write on a follower" 200 '{"value":"again"}'
 finish

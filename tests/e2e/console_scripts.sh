@@ -23,14 +23,15 @@ fail() { # reason, command, output
     exit 1
 }
 
-# Runs a command, and sets $said to its output. A usage error (status 64) must print
+# Runs a command, and sets $output to its output. A usage error (status 64) must print
 # nothing on stdout, where a pipeline would mistake it for a result.
 run() { # command, expected status
     local status=0
     (cd "$work" && eval "$1" </dev/null >out 2>err) || status=$?
-    said=$(cat "$work/out" "$work/err")
-    [ "$status" = "$2" ] || fail "status $status, not $2" "$1" "$said"
-    [ "$status" != 64 ] || [ ! -s "$work/out" ] || fail 'a usage error wrote to stdout' "$1" "$said"
+    output=$(cat "$work/out" "$work/err")
+    [ "$status" = "$2" ] || fail "status $status, not $2" "$1" "$output"
+    [ "$status" != 64 ] || [ ! -s "$work/out" ] ||
+        fail 'a usage error wrote to stdout' "$1" "$output"
     passed=$((passed + 1))
 }
 
@@ -45,14 +46,15 @@ for list in tests/text/console/*.txt; do
             printf "${line#* }" >"$work/${line%% *}"
             ;;
         '$ '*) typed[commands++]=${line#??} ;;
-        '  '*) [[ $said == *"${line#  }"* ]] || fail "the output lacks '${line#  }'" "$command" "$said" ;;
+        '  '*) [[ $output == *"${line#  }"* ]] ||
+            fail "the output lacks '${line#  }'" "$command" "$output" ;;
         *)
             ((commands > 0)) || fail 'an expectation without a command' '' "$line"
             read -r status part <<<"$line"
             for ((i = 0; i < commands; i++)); do
                 command=${typed[i]}
                 run "$command" "$status"
-                [[ $said == *"$part"* ]] || fail "the output lacks '$part'" "$command" "$said"
+                [[ $output == *"$part"* ]] || fail "the output lacks '$part'" "$command" "$output"
             done
             commands=0
             ;;

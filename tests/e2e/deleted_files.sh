@@ -19,17 +19,17 @@ put_succeeds() { # node, key
 }
 reports_missing_directory() { body_matches "$1" /readyz '*the data directory is gone*'; }
 delete_directory() { # node
-    signal STOP "${pid[$1]}" # so that it cannot recreate a file while rm runs
+    send_signal STOP "${pid[$1]}" # so that it cannot recreate a file while rm runs
     rm -r "${directory[$1]}"
-    signal CONT "${pid[$1]}"
+    send_signal CONT "${pid[$1]}"
     wait_until 10 reports_missing_directory "$1" || fail "node $1 does not notice: $body"
 }
 back_up() { # node
-    same "backup from node $1" "$(curl -s -m 60 -o "$work/backup" -w '%{http_code}' \
+    assert_equal "backup from node $1" "$(curl -s -m 60 -o "$work/backup" -w '%{http_code}' \
         "http://${http[$1]}/cluster/backup")" 200
 }
 
-timing=(--election-timeout 300-600 --heartbeat 50 --request-timeout 1000)
+timing_flags=(--election-timeout 300-600 --heartbeat 50 --request-timeout 1000)
 start_cluster 3
 wait_until 10 put_succeeds "$leader" first || fail "no write: $body"
 
@@ -40,7 +40,8 @@ wait_until 10 has_logged "$follower" 'the damage has been repaired' ||
     fail "the log is not repaired"
 has_logged "$follower" 'level=error.*a file is damaged.*log-00000001' ||
     fail "the damaged file is not named"
-wait_until 10 body_matches "$follower" /metrics '*raftd_disk_damage_total 1*raftd_disk_damaged 0*' ||
+wait_until 10 body_matches "$follower" /metrics \
+    '*raftd_disk_damage_total 1*raftd_disk_damaged 0*' ||
     fail "the metrics do not show the repair"
 
 # ---- The leader's directory is deleted -----------------------------------------
@@ -48,10 +49,10 @@ wait_until 10 body_matches "$follower" /metrics '*raftd_disk_damage_total 1*raft
 find_leader
 first=$leader
 delete_directory "$first"
-same "/readyz" "$status" 503
+assert_equal "/readyz" "$status" 503
 body_matches "$first" /cluster/why '*the data directory is gone*' || fail "/cluster/why: $body"
 body_matches "$first" /metrics '*raftd_disk_damaged 1*' || fail "the metric is not set"
-has_new_leader() { look_for_leader && ((leader != first)); }
+has_new_leader() { try_find_leader && ((leader != first)); }
 wait_until 10 has_new_leader || fail "node $first remains leader"
 wait_until 10 put_succeeds "$leader" second || fail "no write with two healthy servers: $body"
 
@@ -63,7 +64,7 @@ wait_until 10 responds_200 "$last" /v1/kv/second || fail "the write cannot be re
 # The node numbers add up to 6, so this kills the third node.
 kill_node $((6 - first - last))
 request -XPUT -d v "http://${http[last]}/v1/kv/unsafe"
-like "a write that only the leader's disk has" "$status" '5??'
+assert_matches "a write that only the leader's disk has" "$status" '5??'
 delete_directory "$last"
 kill_node "$first"
 has_no_leader() { body_matches "$1" /metrics '*raft_has_leader 0*'; }
@@ -71,11 +72,11 @@ wait_until 10 has_no_leader "$last" || fail "node $last remains leader"
 back_up "$last"
 back_up "$last"
 stop_node "$last"
-same "exit code" "$code" 0
+assert_equal "exit code" "$exit_code" 0
 
 peers=${raft[last]}
 run_raftd --restore "$work/backup" -raddr "${raft[last]}" "${directory[last]}"
-same "exit code of the restore" "$code" 0
+assert_equal "exit code of the restore" "$exit_code" 0
 start_node "$last"
 wait_until 10 is_ready "$last" || fail "the restored server does not become ready"
 body_matches "$last" '/v1/kv/?keys' '*first*second*' || fail "the backup holds $body"
@@ -85,7 +86,7 @@ body_matches "$last" '/v1/kv/?keys' '*first*second*' || fail "the backup holds $
 wait_until 10 put_succeeds "$last" third || fail "no write after the restore: $body"
 delete_directory "$last"
 request -XPUT -d v "http://${http[last]}/v1/kv/unsafe"
-like "a write" "$status $body" '5?? *data directory is gone*'
+assert_matches "a write" "$status $body" '5?? *data directory is gone*'
 back_up "$last"
 grep -q third "$work/backup" || fail "the backup lacks the last write"
 finish

@@ -12,13 +12,13 @@
 . "$(dirname "$0")/lib/docs.bash"
 
 requests=() expected=()
-PATH=$demo:$PATH
+PATH=$program_dir:$PATH
 
 # Prints the page, with each port in its commands replaced by a different free port.
 with_free_ports() { # file
     local old edits=()
     while read -r old; do
-        free_port
+        pick_free_port
         edits+=(-e "/^    /s/([:=])$old([^0-9]|\$)/\\1$port\\2/g")
     done < <(grep '^    ' "$1" | grep -oE '[:=][0-9]{4}' | cut -c2- | sort -u)
     sed -E "${edits[@]}" "$1"
@@ -37,15 +37,15 @@ start_or_record() { # section, command
         ;;
     *)
         log[${#pid[@]} + 1]=$work/$1$((${#pid[@]} + 1)).log
-        run_node $((${#pid[@]} + 1)) bash -c "exec env $2"
+        start_with_command $((${#pid[@]} + 1)) bash -c "exec env $2"
         ;;
     esac
 }
 
-# read_page calls this for each command. Each demo gets its own working directory.
-typed() { # command
-    home=$work/$section
-    mkdir -p "$home"
+# walk_markdown calls this for each command. Each demo gets its own working directory.
+on_command() { # command
+    start_dir=$work/$section
+    mkdir -p "$start_dir"
     start_or_record "$section" "$1"
 }
 
@@ -56,9 +56,9 @@ responds() { # command, expected body ('' accepts any body)
 
 sed '/^## Endpoints$/,$d' "$(dirname "$0")/../../docs/compatibility.md" >"$work/demos"
 with_free_ports "$work/demos" >"$work/page"
-read_page "$work/page"
-same "servers on the page" "${#pid[@]}" 11
-same "requests on the page" "${#requests[@]}" 15
+walk_markdown "$work/page"
+assert_equal "servers on the page" "${#pid[@]}" 11
+assert_equal "requests on the page" "${#requests[@]}" 15
 for i in "${!requests[@]}"; do
     # Retry, because a server may still be starting, or lag by a heartbeat.
     wait_until 10 responds "${requests[i]}" "${expected[i]}" ||

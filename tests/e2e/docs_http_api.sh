@@ -47,9 +47,9 @@ routes_on_page() {
 routes_in_code | sort >"$work/in_code"
 routes_on_page >"$work/rows"
 cut -d ' ' -f 1-3 "$work/rows" | sort >"$work/on_page"
-same "routes that are missing from the page, or have another role there" \
+assert_equal "routes that are missing from the page, or have another role there" \
     "$(comm -23 "$work/in_code" "$work/on_page")" ''
-same "routes on the page that routes.c does not have" \
+assert_equal "routes on the page that routes.c does not have" \
     "$(comm -13 "$work/in_code" "$work/on_page")" ''
 
 # ---- Examples --------------------------------------------------------------------
@@ -115,9 +115,9 @@ run_example() { # command, expected status and body
     fi
 }
 
-# read_page calls this for each fenced block. "$ " starts a command, an indented line
+# walk_markdown calls this for each fenced block. "$ " starts a command, an indented line
 # continues it, and the next line is the expected response.
-boxed() { # text
+on_fenced_block() { # text
     local line command=''
     while IFS= read -r line <&5; do
         case $line in
@@ -134,13 +134,13 @@ boxed() { # text
     done 5<<<"${1%$'\n'}"
     [[ -z $command ]] || fail "this example has no response: $command"
 }
-typed() { fail "an example must be in a fenced block, with its response: $1"; }
+on_command() { fail "an example must be in a fenced block, with its response: $1"; }
 
 start_cluster 3 --lab
 
 # The examples must work whichever server leads. Most go to node1, so make it a follower.
 request "http://${http[1]}/cluster/transfer" -d '{"to":"node2"}'
-same "a transfer to node2: $body" "$status" 200
+assert_equal "a transfer to node2: $body" "$status" 200
 wait_ready 20 || fail "the cluster did not become ready"
 start_uninitialized 4 # the examples add this server to the cluster
 wait_until 10 is_up 4 || fail "node4 did not start"
@@ -150,13 +150,13 @@ for i in 1 2 3 4; do
     addresses+=(-e "s/127.0.0.1:808$i/${http[i]}/g" -e "s/127.0.0.1:908$i/${raft[i]}/g")
 done
 sed "${addresses[@]}" "$page" >"$work/page"
-read_page "$work/page"
+walk_markdown "$work/page"
 
 while read -r method path _ row; do
     [[ $rows_with_example == *" $row "* ]] || fail "$method $path has no example"
 done <"$work/rows"
 # The last examples shut these three servers down, and each must exit cleanly.
 for i in 1 2 4; do
-    ends "$i" 0
+    expect_node_exit "$i" 0
 done
 finish

@@ -16,7 +16,7 @@ recipe=${recipe//127.0.0.1:8081/${http[1]}}
 
 create_session() { # request body
     request -XPUT "http://${http[1]}/v1/session/create" -d "$1"
-    same "status of creating a session: $body" "$status" 200
+    assert_equal "status of creating a session: $body" "$status" 200
 }
 
 # Runs the recipe with another pattern in place of "Name":"backup", and checks which
@@ -24,9 +24,10 @@ create_session() { # request body
 # response "true" to the file "ended".
 check_cleanup() { # pattern, number of sessions to destroy, names that must remain
     (cd "$work" && bash -c "${recipe//\"Name\":\"backup\"/$1}" 2>progress)
-    same "number of sessions destroyed by the pattern $1" "$(($(wc -c <"$work/ended") / 4))" "$2"
-    names=$(shown 1 /v1/session/list Name | tr ' ' '\n' | sort)
-    same "sessions that remain after the pattern $1" "${names//$'\n'/ }" "$3"
+    assert_equal "number of sessions destroyed by the pattern $1" \
+        "$(($(wc -c <"$work/ended") / 4))" "$2"
+    names=$(get_json_field 1 /v1/session/list Name | tr ' ' '\n' | sort)
+    assert_equal "sessions that remain after the pattern $1" "${names//$'\n'/ }" "$3"
 }
 
 for _ in {1..60}; do # more than the 50 requests that curl -Z sends in parallel
@@ -44,8 +45,8 @@ run_section() { # heading in docs/consistency.md
     commands=$(sed -n "/^## $1/,/^## /s/^    //p" "$(dirname "$0")/../../docs/consistency.md")
     bash -ec "${commands//127.0.0.1:8081/${http[1]}}" 2>"$work/progress"
 }
-same "output of the idempotent write" "$(run_section 'Safe retries')" true
-like "output of acquire, renew and release" "$(run_section 'Sessions and locks')" \
+assert_equal "output of the idempotent write" "$(run_section 'Safe retries')" true
+assert_matches "output of acquire, renew and release" "$(run_section 'Sessions and locks')" \
     'true?{"ID":*"TTL":"15s"*}?true'
 
 # When a lock holder's session ends, nobody can take the lock during the lock-delay.
@@ -63,10 +64,11 @@ first=${body:7:36}
 create_session ''
 second=${body:7:36}
 lock_in_transaction "$first" 1
-same "status of locking in a transaction: $body" "$status" 200
+assert_equal "status of locking in a transaction: $body" "$status" 200
 request -XPUT "http://${http[1]}/v1/session/destroy/$first"
 lock_in_transaction "$first" 1
-same "a retry must get the original status, although the lock is gone: $body" "$status" 200
+assert_equal "a retry must get the original status, although the lock is gone: $body" "$status" 200
 lock_in_transaction "$second" 2
-like "locking during the lock-delay must fail" "$status $body" '409 *"OpIndex":1,*due to lock delay*'
+assert_matches "locking during the lock-delay must fail" \
+    "$status $body" '409 *"OpIndex":1,*due to lock delay*'
 finish

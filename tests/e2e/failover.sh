@@ -9,7 +9,7 @@
 # shellcheck source-path=SCRIPTDIR source=lib/writers.bash
 . "$(dirname "$0")/lib/writers.bash"
 
-timing=() # raftd's default timeouts, for quick failovers
+timing_flags=() # raftd's default timeouts, for quick failovers
 start_cluster 3
 # Write slowly, because every write must be read back at the end.
 start_writers --pause-ms 80 --targets "${http[1]},${http[2]},${http[3]}"
@@ -31,7 +31,7 @@ for i in 1 2 3; do
 done
 wait_ready 15 || fail "the cluster does not become ready again"
 wait_for_writes 1 100
-end_writers # reads back what was acknowledged, and fails if a write is lost
+stop_and_verify_writers # reads back what was acknowledged, and fails if a write is lost
 count=$(writers_stat operations)
 ((count > 500)) || fail "only $count acknowledged writes"
 
@@ -60,5 +60,5 @@ kill_node "$away"
 has_disconnected() { (($(count_disconnects) > before)); }
 wait_until 10 has_disconnected || fail "node $leader does not notice that node $away is down"
 request -L -XPUT "http://${http[follower]}/v1/kv/first" -d 1
-same "a /v1 write without node $away" "$status:$body" 200:true
+assert_equal "a /v1 write without node $away" "$status:$body" 200:true
 finish

@@ -14,11 +14,11 @@ at_follower() { # path, further arguments of request
 }
 expect() { # description, "STATUS BODY" as a pattern, arguments of at_follower
     at_follower "${@:3}"
-    like "$1" "$status $body" "$2"
+    assert_matches "$1" "$status $body" "$2"
 }
 inject() { # node, faults as JSON
     request -XPUT "http://${http[$1]}/lab" -d "$2"
-    same "PUT /lab $2" "$status" 200
+    assert_equal "PUT /lab $2" "$status" 200
 }
 create_session() { # prints the id
     at_follower /v1/session/create -XPUT -d '{"LockDelay":"60s"}'
@@ -87,11 +87,11 @@ expect "a write by an ended session" "409 *" /v1/kv/late \
 # still learns the leader's read index.
 inject "$leader" "{\"cut\":[\"node$follower\"]}"
 request -XPUT "http://${http[leader]}/v1/kv/a" -d new
-same "a write during the partition" "$status $body" "200 true"
+assert_equal "a write during the partition" "$status $body" "200 true"
 for level in consistent default; do
     at_follower "/keys/a/?level=$level"
     [[ $status == 503 ]] ||
-        same "level=$level in the partition" "$status $body" '200 {"value":"new"}'
+        assert_equal "level=$level in the partition" "$status $body" '200 {"value":"new"}'
 done
 expect "the follower's own copy" "200 3" '/v1/kv/a?raw&stale'
 inject "$leader" '{}'
@@ -103,12 +103,12 @@ expect_eventual_body "a read after the partition" new "http://${http[follower]}/
 wait_until 10 caught_up "$follower" || fail "the follower does not catch up"
 for i in "$follower" "$third"; do inject "$i" '{"disk_ms":60000}'; done
 last_index=$(stat_of "$leader" last_log_index)
-aside at_follower /keys/unknown/ -d '{"value":"1"}'
+in_background at_follower /keys/unknown/ -d '{"value":"1"}'
 has_entry() { (($(stat_of "$follower" last_log_index) > last_index)); }
 wait_until 10 has_entry || fail "the write is not replicated"
 kill_node "$leader"
 wait_for_response
-like "the response to that write" "$status $body" "504 *may or may not happen*"
+assert_matches "the response to that write" "$status $body" "504 *may or may not happen*"
 
 # "Unknown outcome" was the right response, because the next leader does commit the
 # write.
@@ -135,7 +135,7 @@ set_secrets() { # node, lines
     before=$(reload_count "$1")
     printf '%s\n' "link open" "${@:2}" >"$work/new"
     mv "$work/new" "$work/secrets$1"
-    signal HUP "${pid[$1]}"
+    send_signal HUP "${pid[$1]}"
     wait_until 5 has_reloaded "$1" "$before" || fail "node $1 does not reload"
 }
 

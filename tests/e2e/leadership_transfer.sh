@@ -9,11 +9,11 @@
 
 start_cluster 3
 request -XPUT "http://${http[$leader]}/v1/kv/first" -d 1
-same "the first /v1 write, while all members are up" "$status" 200
-signal STOP "${pid[$follower]}"
-before=$(fired "$leader" TR_1)
-aside request "http://${http[$leader]}/cluster/transfer" -d "{\"to\":\"node$follower\"}"
-transfer_has_started() { (($(fired "$leader" TR_1) > before)); }
+assert_equal "the first /v1 write, while all members are up" "$status" 200
+send_signal STOP "${pid[$follower]}"
+before=$(rule_fired_count "$leader" TR_1)
+in_background request "http://${http[$leader]}/cluster/transfer" -d "{\"to\":\"node$follower\"}"
+transfer_has_started() { (($(rule_fired_count "$leader" TR_1) > before)); }
 wait_until 10 transfer_has_started || fail "node $leader does not start the transfer"
 
 write() { # name, arguments of request
@@ -28,6 +28,6 @@ write keys "http://${http[$leader]}/keys/k/" -d '{"value":"1"}' &
 all_writes_returned() { [[ -s $work/v1 && -s $work/key && -s $work/store && -s $work/keys ]]; }
 wait_until 60 all_writes_returned || fail "some writes get no response"
 for name in v1 key store keys; do
-    same "a write to /$name during the transfer" "$(<"$work/$name")" 200
+    assert_equal "a write to /$name during the transfer" "$(<"$work/$name")" 200
 done
 finish

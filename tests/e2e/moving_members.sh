@@ -7,19 +7,19 @@
 . "$(dirname "$0")/lib/e2e.bash"
 
 restart_without_peers() { # node
-    "$RAFTD" -id "node$1" -haddr "${http[$1]}" -raddr "${raft[$1]}" "${timing[@]}" \
+    "$RAFTD" -id "node$1" -haddr "${http[$1]}" -raddr "${raft[$1]}" "${timing_flags[@]}" \
         "${directory[$1]}" </dev/null 2>>"${log[$1]}" &
     pid[$1]=$!
 }
 
 start_elsewhere() { # node; the member keeps its directory
-    place "$1"
+    prepare_node "$1"
     restart_without_peers "$1"
 }
 
 lists_new_addresses() { # node
     local listed i
-    listed=" $(shown "$1" /cluster raft) "
+    listed=" $(get_json_field "$1" /cluster raft) "
     for i in 1 2 3; do
         [[ $listed == *" ${raft[i]} "* ]] || return 1
     done
@@ -34,7 +34,7 @@ expect_new_addresses() { # description
     passed=$((passed + 1))
 }
 
-timing=(--election-timeout 300-600 --heartbeat 30)
+timing_flags=(--election-timeout 300-600 --heartbeat 30)
 start_cluster 3
 
 # In a rolling restart, the operator stops the next member as soon as this one is ready.
@@ -82,7 +82,7 @@ for ((round = 0; round < ${MOVE_ROUNDS:-1}; round++)); do
         draw 3
         member=$((drawn + 1))
         kill_node $member
-        ((member == stays)) || place $member
+        ((member == stays)) || prepare_node $member
         restart_without_peers $member
         draw 3
         sleep "0.$drawn"

@@ -7,25 +7,25 @@
 . "$(dirname "$0")/lib/e2e.bash"
 
 raftctl=${RAFTD%/*}/raftctl
-ctl() { # arguments; sets $said to "exit status:output"
-    code=0
-    said=$("$raftctl" --server "$servers" "$@" 2>&1) || code=$?
-    said=$code:$said
+run_raftctl() { # arguments; sets $output to "exit status:output"
+    exit_code=0
+    output=$("$raftctl" --server "$servers" "$@" 2>&1) || exit_code=$?
+    output=$exit_code:$output
 }
-expect_ctl() { # pattern for "exit status:output", arguments
-    ctl "${@:2}"
-    like "${*:2}" "$said" "$1"
+expect_raftctl() { # pattern for "exit status:output", arguments
+    run_raftctl "${@:2}"
+    assert_matches "${*:2}" "$output" "$1"
 }
 file_equals() { [[ -e $work/$1 && $(<"$work/$1") == "$2" ]]; } # file, text
 
 "$RAFTD" --new-secrets >"$work/secrets"
 echo 'write app 0123456789abcdef0 app/' | tee "$work/app" >>"$work/secrets"
 echo 'read all 0123456789abcdef1' | tee "$work/read" >>"$work/secrets"
-with_secrets "$(cd "$work" && pwd)/secrets"
+use_secrets_file "$(cd "$work" && pwd)/secrets"
 
 # ---- The cluster's first writes, while one member has been down since a restart ---
 
-use_nodes 3
+prepare_nodes 3
 start_node 1
 start_node 2
 start_node 3
@@ -36,13 +36,13 @@ start_node 2
 wait_ready 20 || fail "two of three servers do not become ready"
 find_leader || fail "no leader"
 servers=${http[3]},${http[follower]},${http[leader]}
-expect_ctl 0: put first $'"é"\n1'
-expect_ctl $'0:"é"\n1' get first
-expect_ctl 0: put --json - <<<'[{"key":"key","value":"Mg=="},{"key":"value","value":null}]'
-expect_ctl 0:2 get key
-for key in first key value; do expect_ctl 0: delete "$key"; done
-expect_ctl 0: list
-expect_ctl '5:*rejected the write*' --secrets "$work/app" put other 1
+expect_raftctl 0: put first $'"é"\n1'
+expect_raftctl $'0:"é"\n1' get first
+expect_raftctl 0: put --json - <<<'[{"key":"key","value":"Mg=="},{"key":"value","value":null}]'
+expect_raftctl 0:2 get key
+for key in first key value; do expect_raftctl 0: delete "$key"; done
+expect_raftctl 0: list
+expect_raftctl '5:*rejected the write*' --secrets "$work/app" put other 1
 start_node 3
 wait_ready 20 || fail "the third server does not become ready"
 find_leader || fail "no leader"
@@ -52,22 +52,22 @@ servers=${http[leader]},${http[1]},${http[2]},${http[3]}
 
 key='a b/../%41?#+é<"'
 printf 'x\0\377\r\n\n' >"$work/bytes"
-expect_ctl 0: put "$key" "@$work/bytes"
+expect_raftctl 0: put "$key" "@$work/bytes"
 "$raftctl" --server "$servers" get "$key" | cmp - "$work/bytes"
-expect_ctl "0:$key" list a
+expect_raftctl "0:$key" list a
 for value in '' - -5 @x --help; do
-    expect_ctl 0: put v -- "$value"
-    expect_ctl "0:$value" get v
+    expect_raftctl 0: put v -- "$value"
+    expect_raftctl "0:$value" get v
 done
-expect_ctl 0: put v - <<<piped
-expect_ctl 0:piped get v
-expect_ctl 0: delete v
-expect_ctl '1:raftctl: v: no such key' get v
-expect_ctl '1:raftctl: v: no such key' delete v
-expect_ctl '2:*add --yes' delete --recurse ''
-expect_ctl '2:*--recurse applies only to*' get --recurse a
-expect_ctl 0: delete --recurse '' --yes
-expect_ctl '0:[[]]' list --json
+expect_raftctl 0: put v - <<<piped
+expect_raftctl 0:piped get v
+expect_raftctl 0: delete v
+expect_raftctl '1:raftctl: v: no such key' get v
+expect_raftctl '1:raftctl: v: no such key' delete v
+expect_raftctl '2:*add --yes' delete --recurse ''
+expect_raftctl '2:*--recurse applies only to*' get --recurse a
+expect_raftctl 0: delete --recurse '' --yes
+expect_raftctl '0:[[]]' list --json
 
 # ---- Export and import ----------------------------------------------------------
 
@@ -75,27 +75,28 @@ printf '[\n\t{\n\t\t"key": "%s",\n\t\t"flags": %s,\n\t\t"value": "%s"\n\t}\n]\n'
     'j/é' 18446744073709551615 AP8= >"$work/json"
 # The same JSON as Windows saves it: with a byte order mark and CRLF line endings.
 { printf '\357\273\277' && sed $'s/$/\r/' "$work/json"; } >"$work/windows"
-expect_ctl 0: put --json "$work/windows"
+expect_raftctl 0: put --json "$work/windows"
 "$raftctl" --server "$servers" list --json | cmp - "$work/json"
 printf '\377\376[\0]\0' >"$work/utf16"
-expect_ctl '1:*UTF-16*' put --json "$work/utf16"
+expect_raftctl '1:*UTF-16*' put --json "$work/utf16"
 for text in '' '[' '[,]' '[{"key":"k","value":""},]' '[]]' '[1]' \
     '[{"key":"k","value":""},{"key":"l","value":"?"}]'; do
-    expect_ctl '1:raftctl: -: *' put --json - <<<"$text"
+    expect_raftctl '1:raftctl: -: *' put --json - <<<"$text"
 done
-expect_ctl 0: list k
+expect_raftctl 0: list k
 
-expect_ctl '0:*warning: no key begins with "/". The leading slash*' list --json /
-expect_ctl '0:*warning: no key begins with "/j"*' list /j
-expect_ctl '0:*warning: no key begins with "typo/"*' list --json typo/
-expect_ctl 0: put /slash 1
-expect_ctl '0:*"/slash"*warning: the prefix "/" matches only keys that begin with a slash*' list --json /
-expect_ctl 0:/slash list /
+expect_raftctl '0:*warning: no key begins with "/". The leading slash*' list --json /
+expect_raftctl '0:*warning: no key begins with "/j"*' list /j
+expect_raftctl '0:*warning: no key begins with "typo/"*' list --json typo/
+expect_raftctl 0: put /slash 1
+expect_raftctl '0:*"/slash"*warning: the prefix "/" matches only keys that begin with a slash*' \
+    list --json /
+expect_raftctl 0:/slash list /
 
 # Imports a valid entry followed by an invalid one, and expects an error that names the
 # second. The valid entry must not be written either.
 expect_import_error() { # pattern of the message, second entry
-    expect_ctl "1:raftctl: -: line 3, entry 2$1; nothing was written*" put --json - \
+    expect_raftctl "1:raftctl: -: line 3, entry 2$1; nothing was written*" put --json - \
         <<<$'[\n{"key":"k","value":""},\n'"$2"$'\n]'
 }
 expect_import_error ' (key "l"): *not base64*' '{"key":"l","value":"blue sky"}'
@@ -112,28 +113,28 @@ expect_import_error ': invalid JSON*not UTF-8' $'{"key":"J\xf6rg","value":""}'
 expect_import_error ': invalid JSON*u0000*' '{"key":"l\u0000m","value":""}'
 expect_import_error ': invalid JSON*escape*' '{"key":"C:\users","value":""}'
 expect_import_error ': invalid JSON*is missing' '{"key":"l" "value":""}'
-expect_ctl '1:*unexpected text after*' put --json - <<<'[{"key":"k","value":""}] []'
+expect_raftctl '1:*unexpected text after*' put --json - <<<'[{"key":"k","value":""}] []'
 {
     printf '[{"key":"k","value":""},{"key":"large","value":"'
     head -c 1400000 /dev/zero | tr '\0' A
     printf '"}]'
 } >"$work/large"
-expect_ctl '5:*--max-value-bytes*entry 2 (key "large")*nothing was written' \
+expect_raftctl '5:*--max-value-bytes*entry 2 (key "large")*nothing was written' \
     put --json "$work/large"
-expect_ctl '5:* 403: *entry 2 (key "k")*nothing was written' --secrets "$work/app" \
+expect_raftctl '5:* 403: *entry 2 (key "k")*nothing was written' --secrets "$work/app" \
     put --json - <<<'[{"key":"app/k","value":""},{"key":"k","value":""}]'
-expect_ctl $'0:/slash\nj/é' list
+expect_raftctl $'0:/slash\nj/é' list
 
-expect_ctl 0: put --json - <<<'[{"Key":"k\\u0000","Value":"YW\nJj\n","namespace":"default"}]'
-expect_ctl 0:abc get 'k\u0000'
+expect_raftctl 0: put --json - <<<'[{"Key":"k\\u0000","Value":"YW\nJj\n","namespace":"default"}]'
+expect_raftctl 0:abc get 'k\u0000'
 
 # ---- Keys and values cannot forge lines or control a terminal -------------------
 
-expect_ctl 0: put w/a $'1\ndelete\tw/b\r\e[2J\xc2\x9b\x9b'
-expect_ctl 0: put w/b $'"é"\t\\n\n'
-expect_ctl 0: put $'w/c\nput\t\xc2\x9b' ''
-ctl list w/
-same "one line for each key" "$said" $'0:w/a\nw/b\nw/c\\nput\\t\\xc2\\x9b'
+expect_raftctl 0: put w/a $'1\ndelete\tw/b\r\e[2J\xc2\x9b\x9b'
+expect_raftctl 0: put w/b $'"é"\t\\n\n'
+expect_raftctl 0: put $'w/c\nput\t\xc2\x9b' ''
+run_raftctl list w/
+assert_equal "one line for each key" "$output" $'0:w/a\nw/b\nw/c\\nput\\t\\xc2\\x9b'
 
 "$raftctl" --server "$servers" watch --recurse w/ >"$work/lines" 2>&1 &
 "$raftctl" --server "$servers" watch --recurse --json w/c >"$work/events" 2>&1 &
@@ -142,24 +143,24 @@ has_lines() { [[ -e $work/$1 ]] && (($(wc -l <"$work/$1") >= $2)); } # file, cou
 wait_until 10 has_lines lines 3
 wait_until 10 has_lines events 1
 wait_until 10 has_lines raw 2
-expect_ctl 0: delete --recurse w/c
+expect_raftctl 0: delete --recurse w/c
 wait_until 10 has_lines lines 4
 wait_until 10 has_lines events 2
-same "watch --recurse" "$(<"$work/lines")" "$(printf '%s\t%s\t%s\n' \
+assert_equal "watch --recurse" "$(<"$work/lines")" "$(printf '%s\t%s\t%s\n' \
     put w/a $'1\\ndelete\tw/b\\r\\x1b[2J\\xc2\\x9b\\x9b' \
     put w/b $'"é"\t\\n' \
     put 'w/c\nput\t\xc2\x9b' '')"$'\ndelete\t''w/c\nput\t\xc2\x9b'
-same "watch --json" "$(sed 's/"index":[1-9][0-9]*/"index":N/' "$work/events")" \
+assert_equal "watch --json" "$(sed 's/"index":[1-9][0-9]*/"index":N/' "$work/events")" \
     '{"event":"put","key":"w/c\u000aput\u0009\u009b","flags":0,"value":"","index":N}
 {"event":"delete","key":"w/c\u000aput\u0009\u009b"}'
-same "watch of one key" "$(<"$work/raw")" $'1\ndelete\tw/b\r\e[2J\xc2\x9b\x9b'
+assert_equal "watch of one key" "$(<"$work/raw")" $'1\ndelete\tw/b\r\e[2J\xc2\x9b\x9b'
 
 # ---- Tokens ---------------------------------------------------------------------
 
-expect_ctl 0: --secrets "$work/app" put app/x 1
-expect_ctl '5:* 403: *' --secrets "$work/app" put other 1
-expect_ctl 0:1 --secrets "$work/read" get app/x
-expect_ctl '5:* 403: *' --secrets "$work/read" put app/x 2
+expect_raftctl 0: --secrets "$work/app" put app/x 1
+expect_raftctl '5:* 403: *' --secrets "$work/app" put other 1
+expect_raftctl 0:1 --secrets "$work/read" get app/x
+expect_raftctl '5:* 403: *' --secrets "$work/read" put app/x 2
 expect_eventual_body "no session is left" '[]' "http://${http[leader]}/v1/session/list"
 
 # ---- Watches and an import survive the leader's crash --------------------------
@@ -177,12 +178,12 @@ writer=$!
 until responds_200 "$leader" /v1/kv/n/1; do is_running $writer || break; done
 kill_node "$leader"
 wait $writer || fail "put --json fails when the leader crashes"
-ctl list n/
-same "keys written" "$(($(wc -l <<<"$said")))" 300
+run_raftctl list n/
+assert_equal "keys written" "$(($(wc -l <<<"$output")))" 300
 
-expect_ctl 0: put app/y 2
+expect_raftctl 0: put app/y 2
 wait_until 10 file_equals all $'put\tapp/x\t1\nput\tapp/y\t2'
-expect_ctl 0: delete app/x
+expect_raftctl 0: delete app/x
 wait_until 10 file_equals all $'put\tapp/x\t1\nput\tapp/y\t2\ndelete\tapp/x'
 wait_until 10 file_equals one $'1\ndelete\tapp/x'
 finish

@@ -16,12 +16,12 @@ new=${http[4]},${http[5]},${http[6]}
 start_writers --targets "$old,$new" --verify-targets "$new"
 wait_for_writes 1 100
 
-request -XPUT "http://${http[2]}/cluster" -d "$(members_of 4 5 6)"
-same "replacing all three members" "$status" 200
+request -XPUT "http://${http[2]}/cluster" -d "$(members_json 4 5 6)"
+assert_equal "replacing all three members" "$status" 200
 for i in 1 2 3; do
     kill_node "$i"
 done
 wait_for_writes 4 100
-end_writers
+stop_and_verify_writers
 echo "$(writers_stat operations) writes, $(writers_stat gap_ms) ms in the longest gap between two"
 finish

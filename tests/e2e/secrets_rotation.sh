@@ -24,10 +24,10 @@ restart_with() { # node, key...
 expect_links() { # expected "link" fields of /cluster, nodes
     local i
     # shellcheck disable=SC2317 # wait_until calls it
-    links_are() { [[ $(shown "$1" /cluster link) == "$2" ]]; }
+    links_are() { [[ $(get_json_field "$1" /cluster link) == "$2" ]]; }
     for i in "${@:2}"; do
         wait_until 10 links_are "$i" "$1" ||
-            fail "node $i's links: $(shown "$i" /cluster link)"
+            fail "node $i's links: $(get_json_field "$i" /cluster link)"
         passed=$((passed + 1))
     done
 }
@@ -54,7 +54,7 @@ for i in 1 2 3; do
     wait_ready 10 || fail "not ready with a key on node $i"
 done
 wait_for_writes 1 20
-end_writers
+stop_and_verify_writers
 
 # ---- Rotate the key on two servers, which shuts out the third ------------------
 
@@ -64,13 +64,15 @@ term=$(stat_of "$leader" term)
 start_writing_to "$leader" "$follower"
 write_links "$third" open
 for i in $leader $follower; do write_links "$i" "$second" "$first" open; done
-wait_until 5 have_reloaded links=3 "$leader" "$follower" || fail "the file with both keys is not loaded"
+wait_until 5 have_reloaded links=3 "$leader" "$follower" ||
+    fail "the file with both keys is not loaded"
 for i in $leader $follower; do write_links "$i" "$second"; done
-wait_until 5 have_reloaded links=1 "$leader" "$follower" || fail "the file with only the new key is not loaded"
+wait_until 5 have_reloaded links=1 "$leader" "$follower" ||
+    fail "the file with only the new key is not loaded"
 expect_links sealed "$leader" "$follower" # each has one connection left, to the other
 # shellcheck disable=SC2317 # wait_until calls it
-shows_key_mismatch() { [[ $(shown "$leader" /cluster away) == "no TLS key in common"* ]]; }
-wait_until 5 shows_key_mismatch || fail "/cluster: $(shown "$leader" /cluster away)"
+shows_key_mismatch() { [[ $(get_json_field "$leader" /cluster away) == "no TLS key in common"* ]]; }
+wait_until 5 shows_key_mismatch || fail "/cluster: $(get_json_field "$leader" /cluster away)"
 reports_missing_key() {
     request "http://${http[third]}/readyz"
     [[ $body == *"2 needed; ${raft[leader]}: the peer requires a TLS key"* ||
@@ -78,9 +80,9 @@ reports_missing_key() {
 }
 wait_until 10 reports_missing_key || fail "/readyz without a key in common: $body"
 wait_for_writes "$leader" 20
-end_writers
-same "errors while the key changed" "$(writers_stat errors)" 0
-same "the term is unchanged" "$(stat_of "$leader" term)" "$term"
+stop_and_verify_writers
+assert_equal "errors while the key changed" "$(writers_stat errors)" 0
+assert_equal "the term is unchanged" "$(stat_of "$leader" term)" "$term"
 
 # ---- Return to plaintext, then restart each server with TLS only ---------------
 
@@ -88,7 +90,7 @@ for i in $leader $follower; do write_links "$i" open; done
 expect_links "open open" 1 2 3
 readings() { grep -c 'secrets: reloaded the file' "${log[third]}" || true; }
 readings=$(readings)
-signal HUP "${pid[third]}" # SIGHUP reloads even an unchanged file
+send_signal HUP "${pid[third]}" # SIGHUP reloads even an unchanged file
 has_reloaded_again() { (($(readings) == readings + 1)); }
 wait_until 5 has_reloaded_again || fail "SIGHUP: the file is not read again"
 start_writing_to 1 2 3
@@ -96,7 +98,7 @@ start_writing_to 1 2 3
 for i in 1 2 3; do restart_with "$i" "$first"; done
 expect_links "sealed sealed" 1 2 3
 wait_for_writes 1 20
-end_writers
+stop_and_verify_writers
 
 # ---- A partly copied file is not loaded ----------------------------------------
 

@@ -20,21 +20,21 @@ looks() {
     grep -q it /dev/null
 }
 finds=$(looks; echo nothing)
-same "goes on" "$finds" nothing
+assert_equal "goes on" "$finds" nothing
 looks >"$work/kept" 2>&1
 finish
 END
 write_test passes <<'END'
-same "one" 1 1
+assert_equal "one" 1 1
 finish
 END
 
-said=$(B=$work JOBS=1 bash tests/check/run_tests.sh "$work"/{says,ends,passes}.sh) &&
+output=$(B=$work JOBS=1 bash tests/check/run_tests.sh "$work"/{says,ends,passes}.sh) &&
     fail "the runner exits with 0 despite failures"
-like "the summary" "$said" "*
+assert_matches "the summary" "$output" "*
 1 programs passed (1 tests), 2 failed, *"
-like "the summary gives the argument of fail()" "$said" "*
+assert_matches "the summary gives the argument of fail()" "$output" "*
   failed: says: FAILED: the reason*"
-like "the summary gives the command that set -e stopped at" "$said" "*
+assert_matches "the summary gives the command that set -e stopped at" "$output" "*
   failed: ends: FAILED: $work/ends.sh:4: exit status 1 of: grep -q it /dev/null*"
 finish

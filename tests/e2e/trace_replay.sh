@@ -10,8 +10,8 @@
 . "$(dirname "$0")/lib/writers.bash"
 RAFTSIM=${RAFTSIM:-build/raftsim}
 
-timing=() # raftd's default timeouts, for a quick failover
-use_nodes 3
+timing_flags=() # raftd's default timeouts, for a quick failover
+prepare_nodes 3
 for i in 1 2 3; do
     start_node "$i" --trace "$work/trace$i"
 done
@@ -24,16 +24,16 @@ kill_node "$killed"
 wait_for_writes "$follower" 20
 start_node "$killed" --trace "$work/trace$killed"
 wait_ready 15 || fail "node$killed does not become ready again"
-end_writers
+stop_and_verify_writers
 for i in 1 2 3; do
     kill_node "$i"
 done
 
-code=0
-"$RAFTSIM" --replay "$work"/trace[123] >"$work/replay" 2>&1 || code=$?
+exit_code=0
+"$RAFTSIM" --replay "$work"/trace[123] >"$work/replay" 2>&1 || exit_code=$?
 cat "$work/replay"
-same "exit code of the replay" "$code" 0
+assert_equal "exit code of the replay" "$exit_code" 0
 # Other elections may occur between these events.
-like "the replay shows the leader's election, crash and restart" "$(<"$work/replay")" \
+assert_matches "the replay shows the leader's election, crash and restart" "$(<"$work/replay")" \
     "*S$killed leader *crash S$killed *restart S$killed *"
 finish

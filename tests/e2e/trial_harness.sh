@@ -10,11 +10,11 @@
 [[ $B == /* ]] || B=$PWD/$B
 [[ $work == /* ]] || work=$PWD/$work
 
-# Runs a program, and sets $code to its exit code and $output to its output.
+# Runs a program, and sets $exit_code to its exit code and $output to its output.
 # Progress lines are removed, because only a slow run prints them.
 try() { # program argument...
-    code=0
-    output=$(cd "$work" && "$B/$1" "${@:2}" 2>&1) || code=$?
+    exit_code=0
+    output=$(cd "$work" && "$B/$1" "${@:2}" 2>&1) || exit_code=$?
     output=$(sed '/^[0-9,]* runs, .* runs\/s, /d' <<<"$output")
 }
 
@@ -26,7 +26,7 @@ for i in "${!variants[@]}"; do
         program=trials
         [ "${variants[i]}" != bank ] || program=bank
         WITH=${variants[i]} try "$program" --seeds 1..20 --events 1000 --jobs 2
-        echo "$code $output" >"$work/${variants[i]}"
+        echo "$exit_code $output" >"$work/${variants[i]}"
     ) &
     searches[i]=$!
 done
@@ -36,13 +36,13 @@ while read -r bug seed message; do
     export WITH=$bug
     scenario=random-$seed.raft
     try trials --seeds "$seed" --events 1000
-    like "$bug: the search finds the bug" "$code $output" "1 seed $seed: $message*"
+    assert_matches "$bug: the search finds the bug" "$exit_code $output" "1 seed $seed: $message*"
     try trials --check "$scenario"
-    like "$bug: the scenario reproduces it" "$code $output" "1 $scenario:*$message*"
+    assert_matches "$bug: the scenario reproduces it" "$exit_code $output" "1 $scenario:*$message*"
     WITH=pointers try trials --check "$scenario"
-    same "$bug: the scenario passes once the bug is fixed" "$code $output" "0 "
+    assert_equal "$bug: the scenario passes once the bug is fixed" "$exit_code $output" "0 "
     try raftsim "$scenario"
-    like "$bug: raftsim describes the failure" "$code $output" \
+    assert_matches "$bug: raftsim describes the failure" "$exit_code $output" \
         "0 *state machine reported: ${message%%:*}*"
 done <<'END'
 keeps          1  nondeterministic result: *a kept input pointer
@@ -64,29 +64,29 @@ short          6  snapshot loading failed:
 save-fails     3  snapshot failed: save() returned false
 wrong          1  three items: your wrong() callback reported an invalid state after entry
 END
-like "a scenario shows the generated writes" "$output" '*is your write "push ?x23*'
+assert_matches "a scenario shows the generated writes" "$output" '*is your write "push ?x23*'
 
 # Which of several concurrent seeds fails first depends on their speed.
 WITH='exit' try trials
-like "without arguments, a call of exit() is reported with its seed" \
-    "$code $output" "1 seed [0-9]*: Crash*"
+assert_matches "without arguments, a call of exit() is reported with its seed" \
+    "$exit_code $output" "1 seed [0-9]*: Crash*"
 WITH=no-load try trials
-like "save() without load() is rejected" \
-    "$code $output" "64 *If you set .save or .load, set both"
+assert_matches "save() without load() is rejected" \
+    "$exit_code $output" "64 *If you set .save or .load, set both"
 try bank --explore
-like "a mode that would ignore the state machine is rejected" \
-    "$code $output" "64 *--explore, --worlds and --replay cannot test your own state machine*"
+assert_matches "a mode that would ignore the state machine is rejected" \
+    "$exit_code $output" "64 *--explore, --worlds and --replay cannot test your own state machine*"
 
 wait "${searches[@]}"
 for correct in pointers plain hold bank; do
-    like "$correct: a correct state machine passes" \
+    assert_matches "$correct: a correct state machine passes" \
         "$(cat "$work/$correct")" "0 runs 20,*No failures found."
 done
 for bug in seconds expiry lease; do
-    like "$bug: the dependence on time() is found" \
+    assert_matches "$bug: the dependence on time() is found" \
         "$(cat "$work/$bug")" "1 apply() depends on a clock: *"
 done
 # At midnight, the date also changes between two runs in the same time zone.
-like "the dependence on today's date is found" \
+assert_matches "the dependence on today's date is found" \
     "$(cat "$work/date")" "1 apply() depends on *Use write->time_us*"
 finish

@@ -6,7 +6,7 @@
 # required packages first.
 # shellcheck source-path=SCRIPTDIR source=../lib/e2e.bash
 . "$(dirname "$0")/../lib/e2e.bash"
-here=$(cd "$(dirname "$0")" && pwd)
+absolute_work=$(cd "$(dirname "$0")" && pwd)
 
 # v1 NODE METHOD PATH [BODY]: sends a request, and sets $status and $body.
 v1() {
@@ -23,7 +23,7 @@ new_session() {
 # after waiting two seconds for a leader. Any other status fails the test.
 v1_succeeds() {
     v1 "$@"
-    like "$2 $3 without a leader: $body" "$status" '[25]00'
+    assert_matches "$2 $3 without a leader: $body" "$status" '[25]00'
     [[ $status == 200 ]]
 }
 
@@ -33,14 +33,14 @@ start_cluster 3
 new_session "$leader" '{"TTL":"10s","Behavior":"delete"}'
 expiring=$session
 v1 "$leader" PUT "kv/expiring?acquire=$expiring"
-same "acquiring a lock" "$body" true
+assert_equal "acquiring a lock" "$body" true
 v1 "$follower" GET kv/held
-aside v1 "$follower" GET "kv/held?wait=15s&index=$(header x-consul-index)"
+in_background v1 "$follower" GET "kv/held?wait=15s&index=$(response_header x-consul-index)"
 start_time=$SECONDS # the next leader restarts every session's TTL
 kill_node "$leader"
 wait_until 10 v1_succeeds "$follower" PUT kv/held x || fail "no leader was elected"
 wait_for_response
-same "the blocking query after its key was written: $body" "$status" 200
+assert_equal "the blocking query after its key was written: $body" "$status" 200
 start_node "$leader"
 wait_ready 20 || fail "the old leader did not become ready again"
 find_leader || fail "no leader was elected"
@@ -57,9 +57,9 @@ responses_of() {
     while read -r expected method path sent; do
         path=${path//SESSION_A/$a} path=${path/t0/t$1}
         v1 "$1" "$method" "${path//SESSION_B/$session}" "$sent"
-        same "node$1: $method $path: $body" "$status" "$expected"
+        assert_equal "node$1: $method $path: $body" "$status" "$expected"
         echo "$method $path $body"
-    done <"$here/requests" >"$work/lines"
+    done <"$absolute_work/requests" >"$work/lines"
     # Mask the session IDs, and the numbers in keys, indexes and server names.
     sed -E 's/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/ID/g; s/[0-9]+/N/g' \
         "$work/lines"
@@ -69,8 +69,8 @@ responses_of "$follower" >"$work/follower"
 diff "$work/leader" "$work/follower" || fail "the follower's responses differ"
 
 for i in "$leader" "$follower"; do
-    for client in "/usr/bin/python3 $here/with_python.py" \
-        "node $here/with_npm.js"; do
+    for client in "/usr/bin/python3 $absolute_work/with_python.py" \
+        "node $absolute_work/with_npm.js"; do
         $client "${http[i]#*:}" </dev/null >"$work/output" 2>&1 ||
             fail "$client at node$i: $(cat "$work/output")"
         passed=$((passed + 1))
@@ -84,7 +84,7 @@ number=0
 write_first() {
     request -L -H "Idempotency-Key: $session:$number" \
         -d '{"key":"once","value":"first"}' "http://${http[$1]}$2"
-    same "$2, sequence number $number: $body" "$status" 200
+    assert_equal "$2, sequence number $number: $body" "$status" 200
 }
 for route in /key /store; do
     number=$((number + 1))
@@ -92,7 +92,7 @@ for route in /key /store; do
     v1 "$leader" PUT kv/once second
     write_first "$follower" "$route"
     v1 "$follower" GET 'kv/once?raw'
-    same "$route: the value after a repeated write" "$body" second
+    assert_equal "$route: the value after a repeated write" "$body" second
 done
 
 # ---- A lock delay ends, and a session that is not renewed expires ---------------
@@ -114,7 +114,7 @@ wait_until 30 key_is_deleted || fail "the session did not expire: $body"
 # A session expires after twice its TTL of 10 s.
 ((SECONDS - start_time >= 19)) || fail "the session expired after only $((SECONDS - start_time)) s"
 v1 "$leader" GET "session/info/$expiring"
-same "the expired session's info" "$body" '[]'
+assert_equal "the expired session's info" "$body" '[]'
 
 # ---- All clients keep working while leaders are killed -------------------------
 clients=()
@@ -144,11 +144,11 @@ await_clients() {
     done
     wait_until 20 all_made_progress || fail "a client hangs: $(wc -c "$work"/*.done)"
 }
-start_client load /usr/bin/python3 "$here/load.py"
+start_client load /usr/bin/python3 "$absolute_work/load.py"
 load=$!
-start_client python /usr/bin/python3 "$here/with_python.py"
+start_client python /usr/bin/python3 "$absolute_work/with_python.py"
 python=$!
-start_client npm node "$here/with_npm.js"
+start_client npm node "$absolute_work/with_npm.js"
 npm=$!
 for _ in 1 2 3; do
     await_clients
@@ -161,9 +161,9 @@ done
 await_clients
 kill_child "$python"
 kill_child "$npm"
-signal TERM "$load" # load.py now checks its results
+send_signal TERM "$load" # load.py now checks its results
 wait_for_exit "$load" || fail "load.py did not exit on SIGTERM"
-same "exit code of load.py: $(tail -n 5 "$work/load.err")" "$code" 0
+assert_equal "exit code of load.py: $(tail -n 5 "$work/load.err")" "$exit_code" 0
 cat "$work/load.err"
 
 # All servers must have the same keys, indexes and locks.
@@ -183,9 +183,9 @@ for what in 'PUT kv/once third' 'GET kv/once' "PUT session/renew/$other"; do
     start_time=$SECONDS
     # shellcheck disable=SC2086 # split into arguments
     v1 "$last" $what
-    same "$what without a majority: $body" "$status" 500
+    assert_equal "$what without a majority: $body" "$status" 500
     ((SECONDS > start_time)) || fail "$what failed without waiting for a leader"
 done
 v1 "$last" GET 'kv/once?stale&raw'
-same "a stale read" "$body" second
+assert_equal "a stale read" "$body" second
 finish

@@ -14,8 +14,8 @@ command -v terraform >/dev/null || {
 
 # shellcheck disable=SC2086 # split into variable names
 unset ${!TF_@} ${!CONSUL_@}
-here=$(cd "$work" && pwd)
-export CHECKPOINT_DISABLE=1 HOME=$here TF_INPUT=0 TF_CLI_ARGS=-no-color
+absolute_work=$(cd "$work" && pwd)
+export CHECKPOINT_DISABLE=1 HOME=$absolute_work TF_INPUT=0 TF_CLI_ARGS=-no-color
 token=only-for-keys-of-terraform
 
 # ---- Terraform -----------------------------------------------------------------
@@ -45,8 +45,8 @@ END
 # it open. The apply then deletes the FIFO, to show that it has paused, and waits until
 # the FIFO is closed.
 configure() {
-    mkdir -p "$here/$backend/$1"
-    cat >"$here/$backend/$1/main.tf" <<END
+    mkdir -p "$absolute_work/$backend/$1"
+    cat >"$absolute_work/$backend/$1/main.tf" <<END
 terraform {
   backend "$backend" {
 $("settings_of_$backend" "${http[server]}" "$2")
@@ -68,20 +68,20 @@ END
 
 # exec_terraform USER ARGUMENT...: replaces the shell, so run it in the background.
 exec_terraform() {
-    cd "$here/$backend/$1"
+    cd "$absolute_work/$backend/$1"
     [[ $1 != bob ]] || export CONSUL_HTTP_TOKEN=$token TF_HTTP_PASSWORD=$token
     exec terraform "${@:2}" </dev/null >terraform.log 2>&1 7>&-
 }
 
-# await_terraform USER PID: sets $code to the exit status, and $output to the last lines.
+# await_terraform USER PID: sets $exit_code to the exit status, and $output to the last lines.
 await_terraform() {
     wait_until 60 has_ended "$2" || fail "$backend: $1's terraform hangs"
-    code=0
-    wait "$2" || code=$?
-    output=$(tail -n 40 "$here/$backend/$1/terraform.log" | cut -c 1-200)
+    exit_code=0
+    wait "$2" || exit_code=$?
+    output=$(tail -n 40 "$absolute_work/$backend/$1/terraform.log" | cut -c 1-200)
 }
 
-# run USER ARGUMENT...: runs Terraform, and sets $code and $output.
+# run USER ARGUMENT...: runs Terraform, and sets $exit_code and $output.
 run() {
     exec_terraform "$@" &
     await_terraform "$1" $!
@@ -90,7 +90,7 @@ run() {
 # Like run, but fails the test unless Terraform succeeds.
 succeeds() {
     run "$@"
-    same "$backend: $*: $output" "$code" 0
+    assert_equal "$backend: $*: $output" "$exit_code" 0
 }
 
 # check_state_is_shared USER: checks that the other user reads this user's text.
@@ -98,13 +98,13 @@ check_state_is_shared() {
     local other=ann
     [[ $1 != ann ]] || other=bob
     succeeds "$other" output -raw text
-    cmp "$here/$backend/$other/terraform.log" "$here/$backend/$1/text" ||
+    cmp "$absolute_work/$backend/$other/terraform.log" "$absolute_work/$backend/$1/text" ||
         fail "$backend: $other cannot read what $1 has applied"
 }
 
 # bob_applies TEXT
 bob_applies() {
-    printf %s "$1" >"$here/$backend/bob/text"
+    printf %s "$1" >"$absolute_work/$backend/bob/text"
     succeeds bob apply -auto-approve
     check_state_is_shared bob
 }
@@ -112,10 +112,10 @@ bob_applies() {
 # Checks that Bob cannot lock the state, and sets $lock to the ID of Ann's lock.
 bob_is_locked_out() {
     run bob apply -auto-approve
-    like "$backend: a second apply" "$code: $output" \
+    assert_matches "$backend: a second apply" "$exit_code: $output" \
         '1: *Error acquiring the state lock*Operation: *Apply*Who: *@*'
     lock=$(all_matches ' ID: +([0-9a-f-]+)' "$output")
-    like "$backend: the lock's ID in: $output" "$lock" '????????-*'
+    assert_matches "$backend: the lock's ID in: $output" "$lock" '????????-*'
 }
 
 # With the `consul` backend, a lock stays unavailable for 5 seconds after its holder's
@@ -123,20 +123,20 @@ bob_is_locked_out() {
 # must retry.
 bob_gets_the_lock() {
     run bob plan
-    [[ $code == 0 ]]
+    [[ $exit_code == 0 ]]
 }
 
 ann_has_paused() {
-    is_running "$ann" || fail "$backend: $(cat "$here/$backend/ann/terraform.log")"
-    [[ ! -p $here/$backend/ann/gate ]]
+    is_running "$ann" || fail "$backend: $(cat "$absolute_work/$backend/ann/terraform.log")"
+    [[ ! -p $absolute_work/$backend/ann/gate ]]
 }
 
 # ann_starts_apply TEXT: starts an apply, sets $ann to its PID, and returns once it has
 # paused while holding the state lock.
 ann_starts_apply() {
-    printf %s "$1" >"$here/$backend/ann/text"
-    mkfifo "$here/$backend/ann/gate"
-    exec 7<>"$here/$backend/ann/gate"
+    printf %s "$1" >"$absolute_work/$backend/ann/text"
+    mkfifo "$absolute_work/$backend/ann/gate"
+    exec 7<>"$absolute_work/$backend/ann/gate"
     exec_terraform ann apply -auto-approve &
     ann=$!
     wait_until 60 ann_has_paused || fail "$backend: the apply did not start"
@@ -145,15 +145,15 @@ ann_starts_apply() {
 ann_finishes_apply() {
     exec 7>&-
     await_terraform ann "$ann"
-    same "$backend: the apply that waited: $output" "$code" 0
+    assert_equal "$backend: the apply that waited: $output" "$exit_code" 0
     check_state_is_shared ann
 }
 
 # ---- The tests -----------------------------------------------------------------
 
-"$RAFTD" --new-secrets >"$here/secrets"
-echo "write terraform $token tf/" >>"$here/secrets"
-with_secrets "$here/secrets"
+"$RAFTD" --new-secrets >"$absolute_work/secrets"
+echo "write terraform $token tf/" >>"$absolute_work/secrets"
+use_secrets_file "$absolute_work/secrets"
 start_cluster 3
 
 for backend in consul http; do
@@ -165,7 +165,7 @@ for backend in consul http; do
     succeeds ann init
     succeeds bob init
     run nobody init
-    like "$backend: init without a token" "$code: $output" '1: *@(403|invalid auth)*'
+    assert_matches "$backend: init without a token" "$exit_code: $output" '1: *@(403|invalid auth)*'
     bob_applies first
 
     echo "$backend: two applies at once"
@@ -179,7 +179,7 @@ for backend in consul http; do
     while [[ $leader == "$server" ]]; do # do not kill Terraform's server
         request -XPOST "http://${http[leader]}/cluster/transfer" \
             -d "{\"to\":\"node$follower\"}"
-        same "a transfer: $body" "$status" 200
+        assert_equal "a transfer: $body" "$status" 200
         find_leader || fail "no leader was elected"
     done
     killed=$leader

@@ -8,7 +8,7 @@
 # shellcheck source-path=SCRIPTDIR source=../lib/e2e.bash
 . "$(dirname "$0")/../lib/e2e.bash"
 
-use_nodes $((3 * ${JOBS:-3}))
+prepare_nodes $((3 * ${JOBS:-3}))
 log=()
 RAFTD=$RAFTD RECORDER=$(cd "$B" && pwd)/record_fsync.so \
     python3 -B "$(dirname "$0")/matrix.py" "$work" "${http[*]}" "${raft[*]}" "${1:-}" ||

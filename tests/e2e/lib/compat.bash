@@ -6,21 +6,21 @@
 # demo programs (docs/compatibility.md), and those tests use it as each demo's users
 # would. Source e2e.bash first.
 #
-# Each test defines `start NODE`, which starts a server in the directory $home with the
-# demo's command line. raftd is also available under the demos' program names, such as
-# ${demo}/hraftd.
-demo=${RAFTD%/*}
-home=$work/home
+# Each test defines `start NODE`, which starts a server in the directory $start_dir with
+# the demo's command line. raftd is also available under the demos' program names, such
+# as ${program_dir}/hraftd.
+program_dir=${RAFTD%/*}
+start_dir=$work/home
 
 # The demos' command lines set no timeouts. Make them long, so that a slow machine
 # causes no failover.
 export RAFTD_ELECTION_TIMEOUT=1000-2000 RAFTD_HEARTBEAT=100
 
 # Starts a node with a demo's command line.
-run_node() { # node, arguments of env
+start_with_command() { # node, arguments of env
     local i=$1
     shift
-    (cd "$home" && exec env "$@") </dev/null 2>>"${log[i]}" &
+    (cd "$start_dir" && exec env "$@") </dev/null 2>>"${log[i]}" &
     pid[i]=$!
 }
 
@@ -34,15 +34,15 @@ all_up() {
 # Starts nodes 1 to COUNT for the first time, and waits until they serve HTTP.
 start_all() { # count
     local i
-    mkdir "$home"
-    use_nodes "$1"
+    mkdir "$start_dir"
+    prepare_nodes "$1"
     for ((i = 1; i <= $1; i++)); do start "$i"; done
     wait_until 10 all_up || fail "the nodes do not start"
 }
 
 # Kills the nodes with SIGKILL, restarts them with the same command lines, and waits for
 # a leader.
-start_again() { # nodes
+kill_and_restart() { # nodes
     local i
     for i in "$@"; do kill_node "$i"; done
     for i in "$@"; do start "$i"; done
@@ -53,7 +53,7 @@ start_again() { # nodes
 # ---- Membership ----------------------------------------------------------------
 
 # Prints the members' names in the configuration's order, such as "node1 node2".
-names_of() { # node
+member_names() { # node
     all_matches 'ID:([^ }]*)' "$(stat_of "$1" latest_configuration)"
 }
 
@@ -61,29 +61,29 @@ has_members() { # node to ask, count
     [[ $(member_count "$1") == "$2" ]]
 }
 
-has_peers() { # number of voters besides the leader
-    look_for_leader && [[ $(stat_of "$leader" num_peers) == "$1" ]]
+leader_has_peers() { # number of voters besides the leader
+    try_find_leader && [[ $(stat_of "$leader" num_peers) == "$1" ]]
 }
 
 # Waits until the cluster has COUNT voters and a leader, and every running node is
 # ready.
-wait_members() { # count
-    wait_until 20 has_peers $(($1 - 1)) || fail "no cluster of $1"
+wait_for_members() { # count
+    wait_until 20 leader_has_peers $(($1 - 1)) || fail "no cluster of $1"
     wait_ready 10 || fail "not all of $1 are ready"
     find_leader || fail "no leader among $1"
 }
 
 wait_new_leader() { # seconds
-    wait_until "$1" look_for_leader || fail "no new leader"
+    wait_until "$1" try_find_leader || fail "no new leader"
 }
 
 # ---- Checks of the last response -----------------------------------------------
 
 # Checks the status and the whole body.
-answers() { # description, status, body
-    same "$1" "$status:$body" "$2:$3"
+assert_response() { # description, status, body
+    assert_equal "$1" "$status:$body" "$2:$3"
 }
 
 expect_content_type() { # description, media type
-    same "$1: content type" "$(header content-type)" "$2"
+    assert_equal "$1: content type" "$(response_header content-type)" "$2"
 }

@@ -20,10 +20,10 @@ issue_certificate() { # name, issuer, subject alternative names
         2>"$work/said" || fail "openssl: $(<"$work/said")"
 }
 
-# Sets ${tls[@]} to the raftd flags for serving the certificate NAME and trusting
+# Sets ${tls_flags[@]} to the raftd flags for serving the certificate NAME and trusting
 # $work/ca.pem.
 use_certificate() { # name
-    tls=(--tls-cert "$work/$1.pem" --tls-key "$work/$1.key" --tls-ca "$work/ca.pem")
+    tls_flags=(--tls-cert "$work/$1.pem" --tls-key "$work/$1.key" --tls-ca "$work/ca.pem")
 }
 
 # Replaces request() of e2e.bash, which speaks only plain HTTP over IPv4.
@@ -35,7 +35,7 @@ request() { # arguments of curl
         answer=${answer#*$'\r\n\r\n'}
     done
     status=${answer:9:3} status=${status:-000}
-    head=${answer%%$'\r\n\r'*} head=${head//$'\r'/}
+    headers=${answer%%$'\r\n\r'*} headers=${headers//$'\r'/}
     body=${answer#*$'\r\n\r'} body=${body#$'\n'}
 }
 
@@ -46,7 +46,7 @@ move_to_ipv6() { # node
 
 # Writes a value through every running node. The value is so large that a follower
 # forwards it to the leader over HTTP, rather than over the Raft connection.
-write_everywhere() { # description
+write_through_every_node() { # description
     local i
     [[ -e $work/large ]] || head -c 100000 /dev/urandom >"$work/large"
     wait_ready 20 || fail "$1: the cluster does not become ready"
@@ -56,10 +56,10 @@ write_everywhere() { # description
     done
 }
 
-# Runs raftctl, and sets $said to its output. Retries until it succeeds, because an
+# Runs raftctl, and sets $output to its output. Retries until it succeeds, because an
 # election can make any one attempt fail.
-ctl() { # arguments
-    wait_until 10 try_ctl "$@" || fail "raftctl $*: $said"
+raftctl_with_retry() { # arguments
+    wait_until 10 try_raftctl "$@" || fail "raftctl $*: $output"
     passed=$((passed + 1))
 }
-try_ctl() { said=$("${RAFTD%/*}/raftctl" "$@" 2>&1); }
+try_raftctl() { output=$("${RAFTD%/*}/raftctl" "$@" 2>&1); }

@@ -5,64 +5,64 @@
 #
 # lock.bash - functions for the tests of raftctl lock. Source e2e.bash first.
 
-here=$(cd "$work" && pwd)
+absolute_work=$(cd "$work" && pwd)
 export PATH=${RAFTD%/*}:$PATH
-holder='' reader=''
+holder_pid='' reader_pid=''
 
-says() { # pattern for "exit status:output", arguments of raftctl
-    code=0
-    said=$(raftctl "${@:2}" 2>&1) || code=$?
-    like "${*:2}" "$code:$said" "$1"
+expect_raftctl() { # pattern for "exit status:output", arguments of raftctl
+    exit_code=0
+    output=$(raftctl "${@:2}" 2>&1) || exit_code=$?
+    assert_matches "${*:2}" "$exit_code:$output" "$1"
 }
 
-# Starts `raftctl lock` in the background, with its pid in $holder, and waits until it
+# Starts `raftctl lock` in the background, with its pid in $holder_pid, and waits until it
 # runs its job. The job starts a child process and waits. Both write to a pipe, whose
-# reader (pid $reader) therefore exits only when both have exited.
-hold() { # key, shell commands to run first, options of raftctl
-    rm -f "$here/pipe" "$here/runs"
-    mkfifo "$here/pipe"
-    cat "$here/pipe" &
-    reader=$!
+# reader (pid $reader_pid) therefore exits only when both have exited.
+start_lock_holder() { # key, shell commands to run first, options of raftctl
+    rm -f "$absolute_work/pipe" "$absolute_work/runs"
+    mkfifo "$absolute_work/pipe"
+    cat "$absolute_work/pipe" &
+    reader_pid=$!
     raftctl lock "${@:3}" "$1" bash -c "$2"'; sleep 200 & : >"$0"; wait' \
-        "$here/runs" >"$here/pipe" 2>"$here/said" &
-    holder=$!
-    wait_until 10 test -e "$here/runs"
+        "$absolute_work/runs" >"$absolute_work/pipe" 2>"$absolute_work/said" &
+    holder_pid=$!
+    wait_until 10 test -e "$absolute_work/runs"
 }
 
-expect_job_exit() { # description, expected exit status of $holder
-    wait_for_exit "$reader" || fail "$1: the job keeps running"
-    wait_for_exit "$holder" || fail "$1: raftctl keeps running"
-    same "$1" "$code" "$2"
+expect_job_exit() { # description, expected exit status of $holder_pid
+    wait_for_exit "$reader_pid" || fail "$1: the job keeps running"
+    wait_for_exit "$holder_pid" || fail "$1: raftctl keeps running"
+    assert_equal "$1" "$exit_code" "$2"
 }
 
 # True once two sessions exist: the lock holder's, and that of a client waiting for the
 # lock.
 has_waiter() {
-    [[ $(shown 1 /v1/session/list ID) == *' '* ]]
+    [[ $(get_json_field 1 /v1/session/list ID) == *' '* ]]
 }
 
 # Starts `raftctl lock` in its own process group, as an interactive shell does, with its
-# pid in $holder. Its job keeps appending to $here/ticks until the file $here/enough
-# exists.
-start_ticking() { # key, options of raftctl
+# pid in $holder_pid. Its job keeps appending to $absolute_work/ticks until the file
+# $absolute_work/enough exists.
+start_ticking_holder() { # key, options of raftctl
     set -m
     raftctl lock "${@:2}" "$1" sh -c \
         'until [ -e "$0/enough" ]; do echo . >>"$0/ticks"; sleep 0.05; done' \
-        "$here" </dev/null 2>"$here/said" &
-    holder=$!
+        "$absolute_work" </dev/null 2>"$absolute_work/said" &
+    holder_pid=$!
     set +m
-    wait_until 10 test -s "$here/ticks"
+    wait_until 10 test -s "$absolute_work/ticks"
 }
 
 holder_is_suspended() {
     jobs -sp >"$work/jobs"
-    grep -qx "$holder" "$work/jobs"
+    grep -qx "$holder_pid" "$work/jobs"
 }
 
-# Suspends $holder as Ctrl-Z would. Bash tracks suspended jobs only under set -m.
+# Suspends $holder_pid as Ctrl-Z would. Bash tracks suspended jobs only under set -m.
 suspend_holder() {
     set -m
-    signal TSTP "$holder"
+    send_signal TSTP "$holder_pid"
     # When a job is suspended, bash breaks out of any running loop, including the one in
     # wait_until. So ignore the result of wait_until, and check again.
     wait_until 10 holder_is_suspended || true

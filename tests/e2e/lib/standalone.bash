@@ -6,30 +6,30 @@
 # their membership. Source e2e.bash first.
 
 # Short timeouts, because even a lone server elects itself only when its timer expires.
-timing=(--election-timeout 300-600 --heartbeat 50)
+timing_flags=(--election-timeout 300-600 --heartbeat 50)
 
 # Starts a node without --peers. On an empty directory, it bootstraps its own cluster.
-start_alone() { # node
+start_without_peers() { # node
     "$RAFTD" -id "node$1" -haddr "${http[$1]}" -raddr "${raft[$1]}" \
-        "${timing[@]}" "${directory[$1]}" </dev/null 2>>"${log[$1]}" &
+        "${timing_flags[@]}" "${directory[$1]}" </dev/null 2>>"${log[$1]}" &
     pid[$1]=$!
 }
 # Bootstraps a new one-server cluster on new ports, and waits until it is ready.
 bootstrap_one_node_cluster() { # node
-    place "$1"
+    prepare_node "$1"
     rm -rf "${directory[$1]}"
-    start_alone "$1"
+    start_without_peers "$1"
     wait_until 10 is_ready "$1" || fail "node $1 does not bootstrap a cluster"
 }
 
 # Asks a node to change the cluster's membership to exactly the given nodes.
-change() { # node to ask, the new members
-    local asked=$1
+change_membership() { # node to ask, the new members
+    local node=$1
     shift
-    request -XPUT "http://${http[asked]}/cluster" -d "$(members_of "$@")"
+    request -XPUT "http://${http[node]}/cluster" -d "$(members_json "$@")"
 }
 # Checks that a linearizable read through the node eventually returns the value.
-holds() { # node, key, value
+expect_key_value() { # node, key, value
     expect_eventual_body "$2 through node $1" "$3" \
         -L "http://${http[$1]}/key?key=$2&level=consistent"
 }

@@ -79,36 +79,37 @@ pipeline() { # node, commands
     wait_until 10 try_pipeline "$@" || fail "redis $1 does not serve: ${replies:-}"
 }
 
-use_nodes 3
+prepare_nodes 3
 for i in 1 2 3; do start_redis "$i"; done
 
 for i in 1 2 3; do # the leader, and both followers
     pipeline "$i" 'SET n 5' 'GET n' 'INCR n' 'incr n' PING 'GET n' 'DEL n' 'DEL n' 'GET n'
-    same "reads and writes in one pipeline" "$replies" '+OK 5 :6 :7 +PONG 7 :1 :0 $-1'
+    assert_equal "reads and writes in one pipeline" "$replies" '+OK 5 :6 :7 +PONG 7 :1 :0 $-1'
 done
 pipeline 1 'SET word blue' 'INCR word' 'GET' 'GET word'
-like "rejected commands" "$replies" '+OK -ERR the value is not an integer* -ERR use GET* blue'
+assert_matches "rejected commands" \
+    "$replies" '+OK -ERR the value is not an integer* -ERR use GET* blue'
 
 commands=('SET count 0') expected=+OK
 for ((i = 1; i <= 500; i++)); do
     commands+=('INCR count') expected+=" :$i"
 done
 pipeline 2 "${commands[@]}"
-same "a pipeline longer than the server's queue" "$replies" "$expected"
+assert_equal "a pipeline longer than the server's queue" "$replies" "$expected"
 
 pipeline 1 'GET count' # the read makes redis 1 catch up with the writes above
 connect 1
 encode INFO >&4
 read_replies 2
-like "the role in INFO" "${replies% *}" 'role:[lf]*er'
-same "INFO counts the writes" "$((${replies#* writes_applied:} > 500))" 1
+assert_matches "the role in INFO" "${replies% *}" 'role:[lf]*er'
+assert_equal "INFO counts the writes" "$((${replies#* writes_applied:} > 500))" 1
 
 # shellcheck disable=SC2016 # the dollar signs belong to the protocol
 for input in 'GET word\r\n' '*0\r\n' '*9\r\n' '*1\r\n$-1\r\n' '*1\r\n$4097\r\n'; do
     connect 1
     printf '%b' "$input" >"$work/input"
     cat "$work/input" >&4 # a single write, before the server closes the connection
-    like "the reply to $input" "$(cat <&4)" '-ERR protocol error*'
+    assert_matches "the reply to $input" "$(cat <&4)" '-ERR protocol error*'
 done
 
 connect 1 # this client leaves while its writes are in flight
@@ -126,23 +127,23 @@ for ((i = 1; i <= 40; i++)); do
     commands+=("GET key$i") expected+=${expected:+ }$i$padding
 done
 pipeline 3 "${commands[@]}"
-same "more output than the buffer holds, after catching up" "$replies" "$expected"
+assert_equal "more output than the buffer holds, after catching up" "$replies" "$expected"
 
 for i in 1 2 3; do # one of the three is the leader
     kill_node "$i"
     pipeline $((i % 3 + 1)) "SET down $i"
     start_redis "$i"
     pipeline "$i" 'GET down'
-    same "a write while redis $i was down" "$replies" "$i"
+    assert_equal "a write while redis $i was down" "$replies" "$i"
 done
 
 for i in 1 2 3; do kill_node "$i"; done
 for i in 1 2; do start_redis "$i"; done
 pipeline 1 'GET count' 'GET word' 'GET down' 'GET n' 'GET key300'
-same "the data after all servers crashed" "$replies" "500 blue 3 \$-1 300$padding"
+assert_equal "the data after all servers crashed" "$replies" "500 blue 3 \$-1 300$padding"
 for i in 1 2; do
     stop_node "$i"
-    same "the exit code after SIGTERM" "$code" 0
+    assert_equal "the exit code after SIGTERM" "$exit_code" 0
 done
 
 # ---- SQLite ---------------------------------------------------------------------
@@ -176,7 +177,7 @@ try_sql() { # node, line
 # must be safe to repeat.
 sql() { # node, line, pattern of the result
     wait_until 10 try_sql "$1" "$2" || true
-    like "${2:0:80}" "$result" "$3"
+    assert_matches "${2:0:80}" "$result" "$3"
 }
 
 # Inserts rows that depend on the clock, the time zone and random numbers, all of which
@@ -192,11 +193,11 @@ all_rows='SELECT rowid, * FROM t ORDER BY label'
 
 # The SQLite server must reject a directory that the Redis server has written.
 start_sqlite 1
-ends 1 1
-like "the reason" "$(<"${log[1]}")" '*redis-example/1*sqlite-example/1*'
+expect_node_exit 1 1
+assert_matches "the reason" "$(<"${log[1]}")" '*redis-example/1*sqlite-example/1*'
 
 rm -r "${directory[@]}"
-use_nodes 3
+prepare_nodes 3
 for i in 1 2 3; do start_sqlite "$i"; done
 
 sql 1 'SELECT * FROM t' 'error: no such table: t'
@@ -212,7 +213,8 @@ sql 1 "WITH RECURSIVE n(i) AS (VALUES (1) UNION ALL SELECT i FROM n) \
     UPDATE t SET value = (SELECT count(*) FROM n)" 'error: the SQL statement takes too many steps*'
 sql 1 "WITH RECURSIVE n(i) AS (VALUES (1) UNION ALL SELECT i FROM n LIMIT 70) \
     INSERT INTO t(value) SELECT zeroblob(1000000) FROM n" 'error: *full'
-sql 1 'UPDATE t SET value = total_changes()' 'error: changes() and total_changes() count per database connection*'
+sql 1 'UPDATE t SET value = total_changes()' \
+    'error: changes() and total_changes() count per database connection*'
 for line in 'SELECT 1; DELETE FROM t' 'DELETE FROM t; COMMIT' 'PRAGMA foreign_keys = ON' \
     "ATTACH ':memory:' AS other" 'CREATE TEMP TABLE u(a)' 'CREATE TABLE temp.u(a)' \
     'CREATE TRIGGER temp.u AFTER INSERT ON t BEGIN DELETE FROM t; END'; do

@@ -46,8 +46,9 @@ int main(int argc, char **argv)
 END
 
 locks_work() { # description of the build
-    free_port
-    same "$1" "$(echo lock door ann 60 | ./locks "data$port" "$host:$port" "$host:$port" 2>log)" \
+    pick_free_port
+    assert_equal "$1" \
+        "$(echo lock door ann 60 | ./locks "data$port" "$host:$port" "$host:$port" 2>log)" \
         'ann has door'
 }
 exported() { nm -g --defined-only "$1" | awk 'NF == 3 { print $3 }' | sort; }
@@ -58,18 +59,18 @@ installed() {
     PKG_CONFIG_SYSROOT_DIR=$root PKG_CONFIG_PATH=$root/usr/lib/pkgconfig \
         pkg-config --cflags --libs "$@"
 }
-same "the installed include directory" "$(PKG_CONFIG_PATH=$root/usr/lib/pkgconfig \
+assert_equal "the installed include directory" "$(PKG_CONFIG_PATH=$root/usr/lib/pkgconfig \
     pkg-config --variable=includedir raftreplica)" /usr/include/raftreplica
 declared=$(cc -E -P "$root/usr/include/raftreplica/raft/replica/replica.h" |
     grep -o 'replica_[a-z_]*(' | tr -d '(' | sort)
-same "symbols that the archive exports" "$(exported "$root/usr/lib/libraftreplica.a")" \
+assert_equal "symbols that the archive exports" "$(exported "$root/usr/lib/libraftreplica.a")" \
     "$declared"$'\ntrial_main'
-same "symbols that the archive with HTTP exports" \
+assert_equal "symbols that the archive with HTTP exports" \
     "$(exported "$root/usr/lib/libraftreplica-http.a")" $'http_operators\n'"$declared"
 
 cc -fPIE -pie -o locks locks.c own.c $(installed raftreplica)
 locks_work "with pkg-config"
-same "simulator symbols linked into a server" "$(nm locks | grep -c raftsim_main || true)" 0
+assert_equal "simulator symbols linked into a server" "$(nm locks | grep -c raftsim_main || true)" 0
 
 cc -shared -fPIC -o libshown.so shown.c $(installed raftreplica raftreplica-http) ||
     fail "the installed archives cannot be linked into a shared object"
@@ -92,12 +93,12 @@ cc -o tried tried.c own.c $(installed raftreplica)
 ./tried --random --seeds 1..5 >log || fail "the simulator: $(cat log)"
 
 cc -o shown shown.c own.c $(installed raftreplica raftreplica-http)
-place 1
+prepare_node 1
 mkfifo nothing
 ./shown "${raft[1]}" "${http[1]}" <>nothing 2>"${log[1]}" &
 curl -fs --retry 20 --retry-delay 1 --retry-all-errors -m 10 -o /dev/null \
     "http://${http[1]}/readyz"
-like raftctl "$("$root/usr/bin/raftctl" --server "${http[1]}" status)" '*Leader*'
+assert_matches raftctl "$("$root/usr/bin/raftctl" --server "${http[1]}" status)" '*Leader*'
 kill_child $!
 
 # ---- Building from a clone, with only a compiler -----------------------------
@@ -111,9 +112,11 @@ eval "$(sed -n 's/^cc yours.c/cc -o locks locks.c own.c/p' said | grep . || echo
 locks_work "with the line that make library prints"
 # Run the commands that docs/labs.md gives for the final project, with bank.c as the
 # student's program. Skip `make library`, which has already run.
-page=$(sed -n '1,/^## Design your own service/d; /^    make library/d; s/^    //p' raft/docs/labs.md)
+page=$(sed -n '1,/^## Design your own service/d; /^    make library/d; s/^    //p' \
+    raft/docs/labs.md)
 page=${page/touch rules.txt main.c/cp \$raft/tests/e2e/trial/bank.c main.c}
-like "the final project" "$(cd raft && HOME=$work bash -ec "${page/1..300/1..9}")" '*No failures found.'
+assert_matches "the final project" \
+    "$(cd raft && HOME=$work bash -ec "${page/1..300/1..9}")" '*No failures found.'
 export PKG_CONFIG_PATH=raft/build/release
 cc -shared -fPIC -o liblocks.so locks.c $(pkg-config --cflags --libs raftreplica)
 cc -o locks own.c "$work/liblocks.so"

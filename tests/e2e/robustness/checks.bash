@@ -28,7 +28,7 @@ write_secret() { # value
 revoke_at() { # server
     local server=$1 old=$((guest - 1)) secret=secret-$guest-$1 index level queries=()
     wait_until 20 write_secret known || fail "cannot write the secret: $body"
-    index=$(header raft-index)
+    index=$(response_header raft-index)
     for level in consistent stale; do
         {
             as_guest "$old" "http://${http[server]}/v1/kv/secret?raw&$level&index=$index&wait=10s"
@@ -38,7 +38,7 @@ revoke_at() { # server
     done
     sleep 0.3
     write_secrets "$server"
-    signal HUP "${pid[server]}"
+    send_signal HUP "${pid[server]}"
     wait_until 10 rejects_guest "$server" "$old" ||
         tell violation tokens "server $server still accepts a token that was removed"
     wait_until 20 write_secret "$secret" || fail "cannot write the secret: $body"
@@ -90,7 +90,7 @@ highest_term() {
     local i term highest=0
     for i in 1 2 3; do
         request "http://${http[i]}/livez"
-        term=$(header raft-term)
+        term=$(response_header raft-term)
         ((term <= highest)) || highest=$term
     done
     echo "$highest"

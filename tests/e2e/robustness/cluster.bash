@@ -7,7 +7,7 @@
 
 # network.bash changes these for a run over HTTPS.
 ca_file=''      # the CA certificate that the clients trust
-tls=()          # the servers' flags for HTTPS
+tls_flags=()          # the servers' flags for HTTPS
 namespace_of=() # for each server, a process in its network namespace
 
 # ---- The clients --------------------------------------------------------------
@@ -18,7 +18,8 @@ authorization="Authorization: Bearer $ADMIN_TOKEN"$'\r\n'
 start_clients() {
     mkfifo "$work/commands" "$work/answers"
     "$B/robustness" "$SEED" "${http[1]},${http[2]},${http[3]}" "$CLIENT_TOKEN" \
-        "$work/requests" ${ca_file:+"$ca_file"} <"$work/commands" 2>&1 >"$work/answers" | tee "$work/report" &
+        "$work/requests" ${ca_file:+"$ca_file"} <"$work/commands" 2>&1 >"$work/answers" |
+        tee "$work/report" &
     clients=$!
     exec 6>"$work/commands" 7<"$work/answers"
 }
@@ -42,12 +43,12 @@ await_command() {
         fail "the clients did not complete '$command'"
 }
 
-# Makes the clients check the history and print their report. Sets $code to their exit
+# Makes the clients check the history and print their report. Sets $exit_code to their exit
 # status.
 end_clients() {
     exec 6>&-
-    code=0
-    wait "$clients" || code=$?
+    exit_code=0
+    wait "$clients" || exit_code=$?
 }
 
 # ---- The injected faults --------------------------------------------------------
@@ -106,7 +107,7 @@ write_secrets() { # server
 
 prepare_servers() {
     local i
-    use_nodes 3
+    prepare_nodes 3
     peers=''
     for i in 1 2 3; do
         http[i]=127.0.0.1$i:${http[i]#*:} raft[i]=server$i:${raft[i]#*:}
@@ -122,7 +123,7 @@ start() { # server
     local i=$1 flags=(--lab) enter=() clock=$((RANDOM % 2 ? 955 : 1045))
     local range=${election_timeouts[RANDOM % ${#election_timeouts[@]}]}
     longest_timeout[i]=${range#*-}
-    [[ $mode == lab ]] || flags=(--secrets "$work/secrets$i" "${tls[@]}")
+    [[ $mode == lab ]] || flags=(--secrets "$work/secrets$i" "${tls_flags[@]}")
     [[ -z ${namespace_of[i]:-} ]] || enter=(nsenter --net --target "${namespace_of[i]}")
     LD_PRELOAD=$(cd "$B" && pwd)/faults.so FAULTS_SERVER=$i FAULTS_CLOCK=$clock "${enter[@]}" \
         "$RAFTD" -id "node$i" -haddr "server$i:${http[i]##*:}" -raddr "${raft[i]}" \

@@ -13,7 +13,7 @@
 sleep_about() { sleep "$1.$((RANDOM % 10))"; }
 
 # Succeeds if the leader is a server other than $1.
-has_other_leader() { look_for_leader && [[ $leader != "$1" ]]; }
+has_other_leader() { try_find_leader && [[ $leader != "$1" ]]; }
 
 # ---- Processes ------------------------------------------------------------------
 
@@ -22,9 +22,9 @@ kill_any() { kill_node "$any" && sleep_about 0 && start "$any"; }
 kill_all() { restart_all; }
 
 pause_leader() {
-    signal STOP "${pid[leader]}"
+    send_signal STOP "${pid[leader]}"
     sleep_about 1
-    signal CONT "${pid[leader]}"
+    send_signal CONT "${pid[leader]}"
 }
 
 # On SIGTERM, the leader transfers leadership, and keeps serving for a moment. The slow
@@ -142,9 +142,9 @@ has_repaired_more_than() { (($(repairs_of "$1") > $2)); } # server, count
 delete_files() {
     local before
     before=$(repairs_of "$any")
-    signal STOP "${pid[any]}"
+    send_signal STOP "${pid[any]}"
     rm -f "${directory[any]}"/{log-????????,snapshot-*,witness}
-    signal CONT "${pid[any]}"
+    send_signal CONT "${pid[any]}"
     wait_until 30 has_repaired_more_than "$any" "$before" ||
         fail "node $any does not repair its files"
 }
@@ -162,7 +162,10 @@ transfer() {
     local delay
     for _ in 1 2 3; do
         printf -v delay 0.%03d $((5 + RANDOM % 25))
-        { rest "$delay" && links 'CUT * (to == leader)' && rest 0.2 && links 0; } &
+        {
+            sleep_without_fork "$delay" && links 'CUT * (to == leader)' &&
+                sleep_without_fork 0.2 && links 0
+        } &
         transfer_to $((leader % 3 + 1))
         wait $!
         await_cluster
@@ -171,7 +174,7 @@ transfer() {
 }
 
 set_members() { # servers
-    request -XPUT "http://${http[follower]}/cluster" -d "$(members_of "$@")"
+    request -XPUT "http://${http[follower]}/cluster" -d "$(members_json "$@")"
     [[ $status == 200 ]]
 }
 

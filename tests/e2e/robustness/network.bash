@@ -58,7 +58,7 @@ create_network() {
 }
 
 check_capture() {
-    signal TERM "$capture"
+    send_signal TERM "$capture"
     wait "$capture" || tell violation tokens "the links did not carry only encrypted IPv6"
     cat "$work/capture"
 }

@@ -80,7 +80,7 @@ echo "$count faults, $(cat "${log[@]}" | grep -c 'became leader') leaders," \
     "at most $peak_mib MiB of memory"
 ((judged_loads + excused_loads == 0)) ||
     echo "$judged_loads loads without an election, $excused_loads excused by a stall"
-if ((code != 0)); then
+if ((exit_code != 0)); then
     echo "robustness: FAILED with SEED=$SEED"
     exit 1
 fi

@@ -10,10 +10,10 @@ export RAFTD NODES=3 CLUSTER_DIR=$work/cluster ALSO_BASE=''
 export HTTP_BASE=$((port + 1)) RAFT_BASE=$((port + 11))
 for i in 1 2 3; do
     http[i]=$host:$((HTTP_BASE + i - 1))
-    pid[i]=running # look_for_leader asks only the nodes that have a pid
+    pid[i]=running # try_find_leader asks only the nodes that have a pid
 done
 
-end_all() {
+stop_all_processes() {
     cmd/raftd/cluster.sh down >/dev/null 2>&1
     kill_child "$narrator"
 }
@@ -24,7 +24,7 @@ has_reported_exits() { (($(grep -c '^\[cluster\] node. exited' "$work/narration"
 has_pid_file() { [[ -s $CLUSTER_DIR/node$1.pid ]]; }
 
 write_succeeds() { # key
-    look_for_leader || return 1
+    try_find_leader || return 1
     request -L -d "{\"$1\":\"v\"}" "http://${http[leader]}/key"
     [[ $status == 200 ]]
 }
@@ -66,8 +66,8 @@ wait_until 30 has_reported_exits 10 || fail "expected ten exits in: $(<"$work/na
 cmd/raftd/cluster.sh down >/dev/null
 wait_for_exit "$narrator" || fail "make cluster does not exit"
 
-same "violations of causal order in $work/narration" \
+assert_equal "violations of causal order in $work/narration" \
     "$(awk -f tests/e2e/slow/cluster_order.awk "$work/kills" "$work/narration")" ''
-like "the first entries" "$(<"$work/narration")" \
+assert_matches "the first entries" "$(<"$work/narration")" \
     '*entry 1: a configuration of 3 servers*appends entry *: a no-op*: put round1=v*'
 finish

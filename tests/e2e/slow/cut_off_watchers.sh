@@ -8,7 +8,7 @@
 . "$(dirname "$0")/../lib/e2e.bash"
 
 raftctl=$(dirname "$RAFTD")/raftctl
-timing=(--election-timeout 200-400 --heartbeat 50)
+timing_flags=(--election-timeout 200-400 --heartbeat 50)
 start_cluster 3 --lab
 servers=${http[1]},${http[2]},${http[3]}
 
@@ -20,7 +20,7 @@ put() { # value
 start_query() { # name, server, further parameters
     local index
     request "http://${http[$2]}/v1/kv/k?stale"
-    index=$(header X-Consul-Index)
+    index=$(response_header X-Consul-Index)
     curl -s -w ' %{http_code}' "http://${http[$2]}/v1/kv/k?raw&index=$index${3:-}" \
         >"$work/$1" &
 }
@@ -34,7 +34,7 @@ expect_output() { # name, pattern
 
 inject() { # server, faults
     request -XPUT -d "$2" "http://${http[$1]}/lab"
-    same "injecting $2" "$status" 200
+    assert_equal "injecting $2" "$status" 200
 }
 
 # ---- Server 1 is partitioned -------------------------------------------------
@@ -64,8 +64,8 @@ kill_child "$watch"
 touch "$work/done"
 expect_output second running
 wait_for_exit "$first" || fail "the first raftctl lock does not exit"
-same "the first job kept its lock" "$code" 0
-same "the stale query still waits" "$(<"$work/stale")" ''
+assert_equal "the first job kept its lock" "$exit_code" 0
+assert_equal "the stale query still waits" "$(<"$work/stale")" ''
 
 for i in 1 2 3; do inject "$i" '{}'; done
 expect_output stale '^new 200$'
@@ -75,7 +75,7 @@ expect_output stale '^new 200$'
 expect_eventual_body "server 3 has the key" new "http://${http[3]}/v1/kv/k?raw&stale"
 start_query removed 3
 is_removed() {
-    request -L -XPUT -d "$(members_of 1 2)" "http://${http[2]}/cluster"
+    request -L -XPUT -d "$(members_json 1 2)" "http://${http[2]}/cluster"
     [[ $status == 200 ]]
 }
 wait_until 10 is_removed || fail "server 3 cannot be removed: $body"

@@ -10,7 +10,7 @@ set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=../lib/e2e.bash
 . "$(dirname "$0")/../lib/e2e.bash"
 
-use_nodes 3
+prepare_nodes 3
 for i in 1 2 3; do
     mkdir "${directory[i]}"
     mount -t tmpfs -o size=80m,mode=700 raftd "${directory[i]}"
@@ -44,26 +44,27 @@ assert_value() { # key, number of the node
 count=0
 # If the leader's disk fills first, the leader rejects writes for about a second, until
 # the followers have reported their free space. So retry a rejected write once.
-is_written_with_retry() { is_written "$1" || { rest 2 && is_written "$1"; }; }
+is_written_with_retry() { is_written "$1" || { sleep_without_fork 2 && is_written "$1"; }; }
 while is_written_with_retry "key$count"; do
     count=$((count + 1))
     ((count < 100)) || fail "100 MB were accepted on a disk of 80 MB"
 done
 # Like Consul, /v1 reports the failure with status 500.
-same "status of the first write that does not fit" "$status" 500
-like "the reason for the rejection" "$body" "*no room on the disk of node*: nothing was done*"
+assert_equal "status of the first write that does not fit" "$status" 500
+assert_matches "the reason for the rejection" \
+    "$body" "*no room on the disk of node*: nothing was done*"
 ((count > 20)) || fail "only $count MB on a disk of 80 MB"
 echo "$count values of 1 MB on a disk of 80 MB"
 assert_value key0 "$leader"
-like "raftctl status" "$("$B/raftctl" --server "${http[leader]}" status)" \
+assert_matches "raftctl status" "$("$B/raftctl" --server "${http[leader]}" status)" \
     "*the disk is full: too little space*"
 request "http://${http[leader]}/cluster/why"
-like "GET /cluster/why" "$body" "*no room on the disk of node*"
+assert_matches "GET /cluster/why" "$body" "*no room on the disk of node*"
 # Delete three quarters of the keys. The log takes up to 32 MB, so half would sometimes
 # not free enough.
 for ((i = 0; i < count * 3 / 4; i++)); do
     delete "key$i"
-    same "a key is deleted" "$status" 200
+    assert_equal "a key is deleted" "$status" 200
 done
 wait_until 20 is_written again || fail "writes still fail after most keys were deleted: $body"
 
@@ -71,10 +72,10 @@ wait_until 20 is_written again || fail "writes still fail after most keys were d
 
 mkdir "$work/small"
 mount -t tmpfs -o size=64k,mode=700 raftd "$work/small"
-said=$("$B/raftctl" --server "${http[leader]}" backup "$work/small/backup" 2>&1) &&
-    fail "a backup of megabytes succeeded on a 64 kB disk: $said"
-like "the backup's error" "$said" "*No space left on device*"
-same "files left by the failed backup" "$(ls "$work/small")" ""
+output=$("$B/raftctl" --server "${http[leader]}" backup "$work/small/backup" 2>&1) &&
+    fail "a backup of megabytes succeeded on a 64 kB disk: $output"
+assert_matches "the backup's error" "$output" "*No space left on device*"
+assert_equal "files left by the failed backup" "$(ls "$work/small")" ""
 umount "$work/small"
 
 # ---- An unrelated file takes all the remaining space -------------------------
@@ -90,14 +91,14 @@ is_rejected() {
 wait_until 20 is_rejected || fail "a write to a full disk is not rejected: $status $body"
 assert_value again "$leader"
 delete "key$((count - 1))"
-same "a key is deleted on a full disk" "$status" 200
+assert_equal "a key is deleted on a full disk" "$status" 200
 # On a full disk, raftctl cannot create the session that it normally uses for safe
 # retries. It must delete without one.
-ctl() { "$B/raftctl" --server "${http[1]},${http[2]},${http[3]}" "$@"; }
-ctl delete "key$((count - 2))" || fail "raftctl delete on a full disk"
-same "keys after raftctl delete" "$(ctl list "key$((count - 2))")" ""
-ctl delete --recurse key || fail "raftctl delete --recurse on a full disk"
-same "keys after raftctl delete --recurse" "$(ctl list key)" ""
+run_raftctl() { "$B/raftctl" --server "${http[1]},${http[2]},${http[3]}" "$@"; }
+run_raftctl delete "key$((count - 2))" || fail "raftctl delete on a full disk"
+assert_equal "keys after raftctl delete" "$(run_raftctl list "key$((count - 2))")" ""
+run_raftctl delete --recurse key || fail "raftctl delete --recurse on a full disk"
+assert_equal "keys after raftctl delete --recurse" "$(run_raftctl list key)" ""
 for i in 1 2 3; do
     rm "${directory[i]}/foreign"
 done
@@ -112,13 +113,13 @@ done
 for i in 1 2 3; do
     is_running "${pid[i]}" || fail "node$i has exited"
     stop_node "$i"
-    same "exit code of node$i" "$code" 0
+    assert_equal "exit code of node$i" "$exit_code" 0
     umount "${directory[i]}"
 done
 
 # ---- A server shuts down cleanly while a write waits for space ---------------
 
-place 4
+prepare_node 4
 mkdir "${directory[4]}"
 # A server normally keeps a "reserve" file, and deletes it to finish its writes when the
 # disk fills up. On a disk this small, it creates none.
@@ -128,12 +129,12 @@ start_node 4
 wait_ready 20 || fail "node4 does not become ready"
 ! dd if=/dev/zero of="${directory[4]}/foreign" bs=64k 2>/dev/null ||
     fail "the disk of node4 does not fill up"
-aside write late # sent before the server notices that the disk is full
+in_background write late # sent before the server notices that the disk is full
 has_warned() { grep -q 'level=warn.*too little space is left' "${log[4]}"; }
 wait_until 10 has_warned || fail "node4 does not warn that its disk is full"
 stop_node 4
-same "exit code of node4" "$code" 0
-wait "$asked" || true
+assert_equal "exit code of node4" "$exit_code" 0
+wait "$request_pid" || true
 
 # ---- A group-writable volume, as Kubernetes' fsGroup creates -----------------
 
@@ -141,7 +142,7 @@ rm "${directory[4]}/foreign"
 chmod -R g+rwX "${directory[4]}"
 start_node 4
 wait_ready 20 || fail "node4 does not start again"
-like "node4's log" "$(<"${log[4]}")" "*the data directory was group-writable*"
+assert_matches "node4's log" "$(<"${log[4]}")" "*the data directory was group-writable*"
 stop_node 4
 umount "${directory[4]}"
 
@@ -159,7 +160,7 @@ mount -o loop "$work/image" "$work/volume"
 btrfs quota enable "$work/volume"
 btrfs subvolume create "$work/volume/node5" >/dev/null
 btrfs qgroup limit 80M "$work/volume/node5"
-place 5
+prepare_node 5
 directory[5]=$work/volume/node5/data
 peers=${raft[5]} leader=5
 start_node 5
@@ -168,8 +169,9 @@ fill_quota() {
     for ((count = 0; count < 100; count++)); do
         is_written "key$count" || break
     done
-    same "status of the first write that does not fit" "$status" 500
-    like "the reason for the rejection" "$body" "*no room on the disk of node5*: nothing was done*"
+    assert_equal "status of the first write that does not fit" "$status" 500
+    assert_matches "the reason for the rejection" \
+        "$body" "*no room on the disk of node5*: nothing was done*"
 }
 fill_quota
 echo "$count values of 1 MB with a quota of 80 MB"
@@ -178,7 +180,7 @@ echo "$count values of 1 MB with a quota of 80 MB"
 assert_value key0 5
 for ((i = 0; i < count; i++)); do
     delete "key$i"
-    same "a key is deleted" "$status" 200
+    assert_equal "a key is deleted" "$status" 200
 done
 wait_until 40 is_written again || fail "writes still fail after all keys were deleted: $body"
 fill_quota
@@ -188,6 +190,6 @@ btrfs qgroup limit none \
     "0/$(btrfs inspect-internal rootid "$work/volume/node5")" "$work/volume"
 wait_until 40 is_written again || fail "writes still fail after the quota was lifted: $body"
 stop_node 5
-same "exit code of node5" "$code" 0
+assert_equal "exit code of node5" "$exit_code" 0
 umount "$work/volume"
 finish

@@ -21,85 +21,86 @@ use_certificate node1
 curl_flags=(--cacert "$work/ca.pem")
 "$RAFTD" --new-secrets >"$work/secrets"
 chmod 600 "$work/secrets"
-with_secrets "$work/secrets"
+use_secrets_file "$work/secrets"
 
 restart_each() { # description, flags
     local i
     for i in 1 2 3; do
         stop_node $i
-        same "$1: exit code of node $i" "$code" 0
+        assert_equal "$1: exit code of node $i" "$exit_code" 0
         start_node $i "${@:2}"
-        write_everywhere "$1, up to node $i"
+        write_through_every_node "$1, up to node $i"
     done
 }
 
 has_logged() { grep -q "$2" "${log[$1]}"; } # node, pattern
 
 # ---- A server with unusable files does not start -----------------------------------
-use_nodes 3
-run_raftd -haddr "${http[1]}" -raddr "${raft[1]}" "${tls[@]:0:2}" \
+prepare_nodes 3
+run_raftd -haddr "${http[1]}" -raddr "${raft[1]}" "${tls_flags[@]:0:2}" \
     --tls-key "$work/client.key" "$work/unused"
-like "a mismatched key" "$code $said" '78 *client.key: the key does not match*node1.pem*'
+assert_matches "a mismatched key" \
+    "$exit_code $output" '78 *client.key: the key does not match*node1.pem*'
 
 # ---- raftctl through TLS proxies ---------------------------------------------------
 start_cluster 3
-write_everywhere "plain HTTP"
+write_through_every_node "plain HTTP"
 printf '%s\n' 'foreground = yes' "cert = $work/node1.pem" "key = $work/node1.key" \
     >"$work/stunnel.conf"
 proxy=()
 for i in 1 2 3; do
-    free_port
+    pick_free_port
     proxy[i]=$host:$port
     printf '%s\n' "[node$i]" "accept = ${proxy[i]}" "connect = ${http[i]}" >>"$work/stunnel.conf"
 done
 stunnel "$work/stunnel.conf" </dev/null >"$work/stunnel.log" 2>&1 &
 export RAFTCTL_CA_FILE=$work/ca.pem
 export RAFTCTL_SERVER=${proxy[follower]},${proxy[1]},${proxy[2]},${proxy[3]}
-ctl put a 1
-ctl status --check
-ctl backup "$work/through-proxy.snap"
+raftctl_with_retry put a 1
+raftctl_with_retry status --check
+raftctl_with_retry backup "$work/through-proxy.snap"
 rejects_the_redirect() {
     rm -f "$work/refused.snap"
-    find_leader && ! try_ctl --server "${proxy[follower]}" backup "$work/refused.snap" &&
-        [[ $said == *'follows no redirect from HTTPS to HTTP'* ]]
+    find_leader && ! try_raftctl --server "${proxy[follower]}" backup "$work/refused.snap" &&
+        [[ $output == *'follows no redirect from HTTPS to HTTP'* ]]
 }
-wait_until 10 rejects_the_redirect || fail "a redirect to http:// is not rejected: $said"
+wait_until 10 rejects_the_redirect || fail "a redirect to http:// is not rejected: $output"
 
 # ---- Switching to HTTPS ------------------------------------------------------
-restart_each "both schemes" "${tls[@]}" --allow-plain-http
+restart_each "both schemes" "${tls_flags[@]}" --allow-plain-http
 scheme=https
-restart_each "only HTTPS" "${tls[@]}"
+restart_each "only HTTPS" "${tls_flags[@]}"
 scheme=http request "http://${http[1]}/v1/kv/a"
-same "plain HTTP" "$status $(header Raft-Error)" '400 https_required'
+assert_equal "plain HTTP" "$status $(response_header Raft-Error)" '400 https_required'
 
-tls+=(--tls-verify-clients)
+tls_flags+=(--tls-verify-clients)
 curl_flags+=(--cert "$work/client.pem" --key "$work/client.key")
 export RAFTCTL_CERT_FILE=$work/client.pem RAFTCTL_KEY_FILE=$work/client.key
-restart_each "client certificates" "${tls[@]}"
-same "a probe without a client certificate" \
+restart_each "client certificates" "${tls_flags[@]}"
+assert_equal "a probe without a client certificate" \
     "$(curl -s --cacert "$work/ca.pem" "https://${http[1]}/livez")" ok
 
 # ---- Joining and raftctl -----------------------------------------------------------
 find_leader || fail "there is no leader"
-start_uninitialized 4 -join "${http[follower]}" "${tls[@]}"
-write_everywhere "after a join"
+start_uninitialized 4 -join "${http[follower]}" "${tls_flags[@]}"
+write_through_every_node "after a join"
 RAFTCTL_SERVER=https://${http[4]}
-ctl status --check
-ctl backup "$work/direct.snap"
-ctl lock locks/a echo held
-same "a command under a lock" "$said" held
+raftctl_with_retry status --check
+raftctl_with_retry backup "$work/direct.snap"
+raftctl_with_retry lock locks/a echo held
+assert_equal "a command under a lock" "$output" held
 
 # ---- Reloading ---------------------------------------------------------------------
 echo broken >"$work/node1.pem"
 wait_until 10 has_logged 1 'reload failed.*node1.pem: the file has no certificate' ||
     fail "a broken certificate is not logged"
-write_everywhere "with a broken file"
+write_through_every_node "with a broken file"
 issue_certificate node1 ca DNS:elsewhere
 rejects_the_name() {
-    ! try_ctl member && [[ $said == *'certificate rejected: IP address mismatch'* ]]
+    ! try_raftctl member && [[ $output == *'certificate rejected: IP address mismatch'* ]]
 }
-wait_until 10 rejects_the_name || fail "a certificate for another name is not rejected: $said"
+wait_until 10 rejects_the_name || fail "a certificate for another name is not rejected: $output"
 issue_certificate node1 ca "IP:$host"
-write_everywhere "with a renewed certificate"
+write_through_every_node "with a renewed certificate"
 
 finish

@@ -34,7 +34,7 @@ put() { # address, key
 warnings() { grep -c 'are being cut short' "${log[1]}" || true; }
 
 # Two servers, so that each write needs the connections between them.
-use_nodes 2
+prepare_nodes 2
 start_node 1 --http-workers 1400
 start_node 2
 wait_ready 20 || fail "the cluster does not become ready"
@@ -46,9 +46,9 @@ put "${http[1]}" other
 for n in 0 550 1099; do
     put "${http[1]}" "watched/$n"
     read -r answer <&$((first_fd + n))
-    like "watcher $n waited for its own key" "$answer" 'HTTP/1.? 200 *'
+    assert_matches "watcher $n waited for its own key" "$answer" 'HTTP/1.? 200 *'
 done
-same "no warning with enough workers" "$(warnings)" 0
+assert_equal "no warning with enough workers" "$(warnings)" 0
 kill_node 1
 stop_watchers 1100
 
@@ -57,5 +57,5 @@ wait_ready 20 || fail "the cluster does not become ready again"
 start_watchers "${http[1]}" 30 999999
 put "${http[1]}" other # gets a worker only once the server has ended some queries early
 stop_node 1 # this flushes the log
-same "the warning is logged once" "$(warnings)" 1
+assert_equal "the warning is logged once" "$(warnings)" 1
 finish
