@@ -2,7 +2,7 @@
 # class.sh - runs the lab grader on the sample submissions in class.txt. A correct
 # submission must get full points, and every other one must be told why it lost points.
 # One that violates safety must score lower than one that only stalls or deviates from
-# the paper.
+# the paper, or no higher if its rank is `ties`.
 #   class.sh [PATTERN]     grade only submissions whose heading matches, such as ' ci'
 # Environment: B, MAKE.
 set -eu

@@ -64,7 +64,7 @@ TEST(committed_entries_are_applied_batch_by_batch)
     node_fixture_destroy(&node_fixture);
 }
 
-TEST(read_is_served_only_after_earlier_entries_are_applied)
+TEST(read_is_served_only_after_its_read_index_is_applied)
 {
     struct node_fixture node_fixture;
     raft_index first_index = 0;
@@ -294,7 +294,7 @@ static enum raft_error receive_request_vote(struct node_fixture *node_fixture,
     return raft_node_receive(node_fixture->node, &request);
 }
 
-TEST(any_input_after_a_failed_disk_write_causes_a_panic)
+TEST(tick_write_or_proposal_after_a_disk_failure_causes_a_panic)
 {
     for (int kind = 0; kind < 3; kind++) {
         struct node_fixture node_fixture;
