@@ -61,7 +61,12 @@ static void start_script(char *script)
 
     CHECK(pipe(ends) == 0 && dup2(ends[1], STDOUT_FILENO) >= 0);
     job_output = ends[0];
+    /* raftctl does not forward a signal that its parent left ignored, as `perf
+     * record` leaves SIGUSR2. */
+    CHECK(signal(SIGTERM, SIG_DFL) != SIG_ERR);
+    CHECK(signal(SIGUSR2, SIG_DFL) != SIG_ERR);
     job_reset_signals();
+
     job_record_signals();
     CHECK(job_start(&job, command, UINT64_MAX));
 }
