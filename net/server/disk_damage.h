@@ -37,6 +37,11 @@ void disk_damage_stop(struct server *server);
  * iteration. */
 void disk_damage_poll(struct server *server);
 
+/* Returns true if the other members form a quorum without `self`. Only then can
+ * they elect a leader that refills its log. */
+bool disk_damage_others_can_elect(const struct raft_config *config,
+                                  raft_server_id self);
+
 /* Returns true if a snapshot taken now would let the storage delete a damaged
  * log segment. */
 bool disk_damage_wants_snapshot(const struct server *server);

@@ -82,7 +82,7 @@ static const char *header_problem(const struct snapshot_header *header,
 }
 
 /* An intact file from a newer release must not count as corrupt, or a
- * downgraded server would give up its log (set_aside.c). */
+ * downgraded server would give up its log (refill.c). */
 static int fail_newer_config(const struct disk *d, const char *name,
                              unsigned version, struct storage_error *error)
 {

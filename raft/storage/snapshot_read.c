@@ -69,7 +69,7 @@ static int open_newest(struct storage *s, struct snapshot_file_reader *reader,
         return fail_io(error, &reader->disk, "snapshot", "open", ENOENT);
     }
     if (!borrow_lock_file(s, reader) &&
-        disk_open(&reader->disk, name, O_RDWR, &reader->file, error) != 0) {
+        disk_open(&reader->disk, name, O_RDONLY, &reader->file, error) != 0) {
         return error->errno_value == ENOENT && snapshot_newest(s) != index ? 0
                                                                            : -1;
     }
