@@ -47,7 +47,8 @@ void explore_print_bounds(const struct explore_model *model, FILE *out)
             model->disk_events ? "by-event" : "at-once");
     print_members(model, out);
     if (model->damages > 0) {
-        fprintf(out, " damages=%u", model->damages);
+        fprintf(out, " damages=%u%s", model->damages,
+                model->read_errors ? ",read-errors" : "");
     }
     fputs(" batch=", out);
     if (model->options.max_batch_entries == 0) {
