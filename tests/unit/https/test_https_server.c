@@ -246,6 +246,25 @@ HTTPS_TEST(incomplete_request_cannot_inherit_an_earlier_clients_token)
 
 /* ---- Requests ------------------------------------------------------------ */
 
+HTTPS_TEST(write_after_two_or_more_empty_lines_is_rejected)
+{
+    static const char *const requests[] = {
+        "\r\n\r\n\r\n\r\n\r\n\r\n\r\n\r\n" PUT_A("/v1/kv/a"),
+        "\r\n\r\n" PUT_A("/v1/kv/a"), "\n\n" PUT_A("/v1/kv/a"),
+        "\r\n\r\n" PUT_A("https://localhost:1/v1/kv/a")};
+    struct http_fixture *f = https_start("server", https_only);
+    struct https *client = https_client(NULL);
+    const uint64_t hash = http_fixture_hash(f);
+
+    for (size_t i = 0; i < T_COUNT(requests); i++) {
+        assert_like(https_exchange(f->port, client, requests[i]),
+                    "HTTP/1.1 400 *Raft-Error: malformed_request*");
+    }
+    t_u64_eq(http_fixture_hash(f), hash);
+    assert_like(https_exchange(f->port, client, "\r\n" PUT_A("/v1/kv/a")),
+                "HTTP/1.1 200 *");
+}
+
 HTTPS_TEST(request_with_an_absolute_url_gets_exactly_one_response)
 {
     static const char *const rows[][2] = {
