@@ -12,7 +12,7 @@
 . "$(dirname "$0")/lib/docs.bash"
 
 requests=() expected=()
-PATH=$program_dir:$PATH
+export RAFTD_HTTP_WORKERS=8 # eleven servers run at once
 
 # Prints the page, with each port in its commands replaced by a different free port.
 with_free_ports() { # file
