@@ -83,9 +83,10 @@ enum kv_internal_kind {
      * the name of the locked key follows the session id. The value is empty. */
     KV_INTERNAL_LOCK = 'h',
     /* A record of the session's latest command, to detect retries (section 8).
-     * The value is empty. The pair's metadata is reused instead: `flags` holds
-     * the sequence number, `lock_index` the enum kv_result, and `changed_index`
-     * the command's log index. */
+     * The value is empty. The pair holds the command's `sequence_number` (the
+     * paper's serial number), its `result` (an enum kv_result), and its log
+     * index in `changed_index`. Snapshots and kv_read() carry the first two as
+     * `flags` and `lock_index`. */
     KV_INTERNAL_SEQUENCE = 'n',
     /* The record of the session itself. Its value encodes a struct kv_session,
      * which kv_session_of() decodes. */
