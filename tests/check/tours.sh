@@ -3,7 +3,8 @@
 #
 # tours.sh - checks the code walkthroughs ("tours") of docs/tour.md, and "The path of a
 # write" in docs/architecture.md. It runs each under gdb, and every function that the
-# text names must really be called. Part of `make step-check`.
+# text names must really be called. It also follows each walk in order, in one session, as
+# a reader does (step.sh does so for the vote). Part of `make step-check`.
 # Environment: RAFTD and RAFTSIM (built for debugging), B (the build directory).
 # shellcheck source-path=SCRIPTDIR source=../e2e/lib/e2e.bash
 . "$(dirname "$0")/../e2e/lib/e2e.bash"
@@ -31,21 +32,49 @@ all_were_hit() { # files
 
 report() { echo "step: $1: all $(($(wc -l <"$work/stops"))) functions are hit"; }
 
+# Prints what a reader types for the text on stdin: the gdb commands that it quotes, and
+# `tbreak` and `continue` for each function that it names, unless gdb is already there.
+# A quoted `continue` counts only after a complete breakpoint command.
+commands_in() {
+    tr '\n' ' ' | awk -v RS='`' '
+        NR % 2 { next }
+        /^(break|brule) / { print; at = $2 }
+        /^(run|finish|bt|praft|plog)$/ || (/^continue$/ && last ~ /^(break|brule) /) { print }
+        sub(/[(][)]$/, "") && $0 != at { print "tbreak " $0 "\ncontinue"; at = $0 }
+        { last = $0 }'
+}
+
+# Checks that gdb stopped at each breakpoint of $work/commands in turn, and nowhere else.
+assert_stops_in_order() { # heading, file with gdb's output
+    assert_equal "$1: gdb's stops in $2" \
+        "$(sed -n 's/.*[Bb]reakpoint [0-9.]*, \([a-z_0-9]*\) (.*/\1/p' "$2")" \
+        "$(sed -n 's/^t*break //p; s/^brule .*/rule_event/p' "$work/commands")"
+    echo "step: $1: gdb stops in the order of the text"
+}
+
 # ---- Tours in the simulator --------------------------------------------------
 
-check_in_simulator() { # heading
-    local scenario
-    section docs/tour.md "$1" >"$work/tour"
-    functions_in <"$work/tour" >"$work/stops" || fail "$1: the tour names no function"
-    scenario=$(sed -n 's/^    gdb .* --check //p' "$work/tour")
-    # A tour without a gdb command of its own uses `make step`.
-    scenario=${scenario:-tests/scenarios/fig4-states.raft}
+check_vote() {
+    section docs/tour.md 'A vote' | functions_in >"$work/stops"
     log_calls >"$work/commands"
-    gdb -q -nx -batch -x "$work/commands" -ex run \
-        --args "$RAFTSIM" --check "$scenario" >"$work/hits" 2>&1 </dev/null || true
+    gdb -q -nx -batch -x "$work/commands" -ex run --args "$RAFTSIM" \
+        --check tests/scenarios/fig4-states.raft >"$work/hits" 2>&1 </dev/null || true
     all_were_hit "$work/hits" ||
-        fail "$1: $scenario never calls$missed; gdb said: $(grep -v '^hit ' "$work/hits")"
-    report "$1"
+        fail "A vote: raftsim never calls$missed; gdb said: $(grep -v '^hit ' "$work/hits")"
+    report 'A vote'
+}
+
+follow_in_simulator() { # heading, patterns that gdb's output must match in this order
+    local scenario
+    scenario=$(section docs/tour.md "$1" | sed -n 's/^    gdb .* --check //p')
+    # The tour ends with its numbered list.
+    section docs/tour.md "$1" | awk '/^1[.]/ { list = 1 } list && /^[A-Z]/ { over = 1 } !over' |
+        commands_in >"$work/commands"
+    gdb -q -nx -batch -x docs/raft.gdb -x "$work/commands" \
+        --args "$RAFTSIM" --check "$scenario" >"$work/session" 2>&1 </dev/null ||
+        fail "$1: $(<"$work/session")"
+    assert_stops_in_order "$1" "$work/session"
+    assert_matches "$1" "$(<"$work/session")" "*$(printf '%s*' "${@:2}")"
 }
 
 # ---- The write, on two real servers ------------------------------------------
@@ -84,11 +113,64 @@ check_write() {
     report 'A write'
 }
 
+# ---- The write, stopping in one server ---------------------------------------
+
+# Stops all servers, and prepares a new cluster. Starts its last node in gdb, with the
+# commands under a heading. The reader attaches instead, which may need root.
+start_walk() { # heading, number of servers, further arguments of raftd
+    local i n=$2
+    for i in "${!pid[@]}"; do
+        kill_node "$i"
+    done
+    prepare_nodes "$n"
+    for ((i = 1; i <= n; i++)); do
+        directory[i]+=-of-$n
+    done
+    sed -n "/^### $1/,/^##/p" docs/tour.md | commands_in >"$work/commands"
+    gdb -q -nx -batch -x docs/raft.gdb -ex starti -x "$work/commands" \
+        --args "$RAFTD" -id "node$n" -haddr "${http[n]}" -raddr "${raft[n]}" --peers "$peers" \
+        "${@:3}" "${directory[n]}" </dev/null >"$work/session" 2>"${log[n]}" &
+    pid[n]=$! debugger=$!
+}
+
+end_walk() { # heading
+    wait_until 10 has_ended "$debugger" || fail "$1: gdb does not stop: $(<"$work/session")"
+    assert_stops_in_order "$1" "$work/session"
+}
+
+follow_leader() {
+    start_walk 'Debug the leader' 1 --request-timeout \
+        "$(sed -n 's/^    RAFTD_REQUEST_TIMEOUT=\([0-9]*\).*/\1/p' docs/tour.md)"
+    wait_until 10 is_ready 1 || fail "the leader does not get ready"
+    write_succeeds || true # gdb ends the server just before it responds
+    end_walk 'Debug the leader'
+}
+
+# Node 1 creates the cluster, so node 2 stops when it gets its first entry.
+follow_follower() {
+    start_walk 'Debug a follower' 2 "${timing_flags[@]}"
+    start_node 1
+    end_walk 'Debug a follower'
+    assert_matches "the follower's call stack" "$(<"$work/session")" \
+        '* raft_on_append_entries (* net_receive (*'
+}
+
 # The tours are the sections with headings such as "A vote".
 while IFS= read -r heading; do
-    if [[ $heading == 'A write' ]]; then
+    case $heading in
+    'A vote') check_vote ;;
+    'A write')
         check_write
-    else
-        check_in_simulator "$heading"
-    fi
+        follow_leader
+        follow_follower
+        ;;
+    'A membership change')
+        follow_in_simulator "$heading" 'S3: voter?On disk' \
+            'commit_index   3' 'from entry 4' 'S4: learner' \
+            'S3: voter, in C_old, in C_new' 'S4: voter, in C_new' \
+            'commit_index   7' 'from entry 7' 'S4: voter?On disk'
+        ;;
+    'A snapshot') follow_in_simulator "$heading" 'log            (3:1)' ;;
+    *) follow_in_simulator "$heading" ;;
+    esac
 done <<<"$(sed -n 's/^## A /A /p' docs/tour.md)"
