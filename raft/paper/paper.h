@@ -151,24 +151,26 @@ void on_message(struct server *s, const struct message *m);
 
 /* Section 6: starts a change to the set c_new. Returns false if the server is
  * not the leader, its log is full, c_new is empty or has an invalid ID, or the
- * latest configuration is JOINT or not yet committed. */
+ * latest configuration is JOINT or not yet committed. A change whose
+ * CATCHING_UP entry is committed can thus be replaced by another. */
 bool on_change_request(struct server *s, int c_new);
 
 /* Section 6: reports that the minimum election timeout has passed since
  * reset_election_timer(). This always precedes on_election_timeout(). */
 void on_minimum_timeout(struct server *s);
 
-/* Section 7: replaces all applied entries with a snapshot, and saves it. Call
- * it at any time, and at the latest when the log is half full. */
+/* Section 7: replaces all applied entries with a snapshot, and saves it. The
+ * program calls it at any time, and at the latest when the log is half full. */
 void take_snapshot(struct server *s);
 
-/* Section 7: makes the server continue from s->snapshot. Call it after each
- * boot, once the persistent state is loaded. */
+/* Section 7: makes the server continue from s->snapshot. The program calls it
+ * after each boot, once the persistent state is loaded. */
 void load_snapshot(struct server *s);
 
 /* Section 8: each accepts a request, which respond() answers later. Both return
  * false if the server is not the leader; the client should then try leader_id.
- * A leader may also refuse a write while its log is at least half full.
+ * A leader also refuses a write while its log is at least half full, to leave
+ * room for the no-ops of later leaders.
  *
  * A client (1 to MAX_CLIENTS) numbers its requests from 1, and repeats each
  * until it has the response. Only then does it send the next. */
