@@ -12,7 +12,8 @@ enum directory_owner { OWNER_RAFTD, OWNER_LIBRARY };
  * It changes no file.
  *
  * Otherwise returns 0, even if the directory is missing, locked or unreadable.
- * The caller finds that out when it opens the directory. */
+ * The caller finds that out when it opens the directory. Either program may
+ * take a directory that has no command, snapshot or machine name yet. */
 int directory_check_owner(const char *path, enum directory_owner self);
 
 #endif
