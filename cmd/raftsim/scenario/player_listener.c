@@ -89,7 +89,8 @@ static void on_cluster_event(void *self, const struct sim_event *event)
         player->applied[event->server_index] = event->index;
     }
     if (event->what == SIM_APPLIED) {
-        player->results[event->index % PLAYER_MAX_WRITES] = server->result;
+        player->results[event->index % PLAYER_MAX_WRITES] =
+            (struct player_apply_result){server->result, event->is_duplicate};
     }
     player_notify(player, event);
 }

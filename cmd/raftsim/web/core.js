@@ -67,7 +67,8 @@ class Simulator {
   read(...question) {
     const seen = JSON.parse(this.ask(...question));
     // Old log entries are omitted. Put empty slots in their place, so that entry i is log[i - 1].
-    seen.servers.forEach((server, i) => Object.assign(server, {log: Array(server.first - 1).concat(server.log), data: seen.data[i]}));
+    seen.servers.forEach((server, i) => Object.assign(server, seen.machines[i], {log: Array(server.first - 1).concat(server.log),
+      skipped: seen.duplicates.filter(([id]) => id === server.id).map(([, index]) => index)}));
     return seen;
   }
 
