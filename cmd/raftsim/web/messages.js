@@ -33,7 +33,7 @@ function withWrites(message, servers) {
   const [, previous, terms] = /prev=(\d+):\d+ entries=\[(\d+(?:,\d+)?)\]/.exec(message.text) || [];
   const writes = terms?.split(',').map((term, i) => {
     const [own, mark, write] = servers[message.from - 1].log[Number(previous) + i] || [];
-    return own === Number(term) && (mark === 'n' ? 'no-op' : abbreviate(readable(write)));
+    return own === Number(term) && (mark === 'n' ? 'no-op' : abbreviate(commandLines(readable(write)).join(' ')));
   });
   return writes?.every(Boolean) ? {...message, label: writes.join(' ')} : message;
 }

@@ -13,6 +13,7 @@ import signal
 import subprocess
 import time
 import unittest
+from pathlib import Path
 
 FLAGS = ['--headless=new', '--disable-gpu', '--disable-quic', '--no-first-run',
          '--disable-background-networking', '--disable-component-update',
@@ -27,6 +28,7 @@ ELEMENT = 'element-6066-11e4-a52e-4f735466cecf'  # WebDriver's key for an elemen
 KEYS = {'Enter': '\ue007', 'Shift': '\ue008', 'Left': '\ue012',
         'Right': '\ue014', 'Tab': '\ue004', 'Delete': '\ue017',
         'Escape': '\ue00c', 'End': '\ue010', 'Home': '\ue011'}
+LAPTOP, PHONE = (1366, 680), (390, 664)  # what a browser's toolbars leave of the screen
 WORK = os.environ['WORK']  # a temporary directory, which browser.sh removes
 
 
@@ -139,6 +141,15 @@ class BrowserTest(unittest.TestCase):
             from firefox import Firefox
             BrowserTest.browser = Firefox()
         BrowserTest.browser = BrowserTest.browser or Browser()
+
+    def open_frame(self, url, size):
+        """Opens the page in a frame of exactly this size, which every browser can do."""
+        course = Path(WORK, 'frame.html')
+        course.write_text(f'<!doctype html><iframe src="{url}" width={size[0]} height={size[1]}></iframe>')
+        self.browser.open('file://' + os.path.abspath(course))
+        self.browser.ask('POST', '/frame', id=self.browser.element('iframe'))
+        self.addCleanup(self.browser.ask, 'POST', '/frame', id=None)
+        self.browser.until("document.getElementById('needs')?.hidden")
 
     def tearDown(self):
         errors = [entry['message'] for entry in
