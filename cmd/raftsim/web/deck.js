@@ -5,7 +5,7 @@
 // The chapters in reading order, by the name in their links. `parts` are their scenarios.
 const CHAPTERS = new Map([
   ['intro', {section: 5, title: 'Elect a leader and copy a log', parts: ['intro-one-server', 'intro-cluster']}],
-  ['membership', {section: 6, title: 'Replace a server', parts: ['intro-membership', 'intro-membership-split']}],
+  ['membership', {section: 6, title: 'Replace a server', parts: ['intro-membership', 'intro-membership-split', 'intro-membership-unsafe']}],
   ['snapshots', {section: 7, title: 'Take and send a snapshot', parts: ['intro-snapshots']}],
   ['clients', {section: 8, title: 'Retry a write and read safely', parts: ['intro-retries', 'intro-reads']}],
 ]);

@@ -43,11 +43,9 @@ function describeConfigEntry(server, index) {
     return {name: 'learner', members: `${shortList(voters)}+${shortList(learners)}`,
       description: `a configuration in which ${membersText(voters)} can vote, and ${membersText(learners)} cannot vote yet`};
   }
-  // An entry that only removes learners abandons a change, and returns to C_old.
-  const before = configAt(configIndexBefore(server, index));
-  const name = before?.newVoters === voters ? 'C_new' : before?.learners && before.voters === voters ? 'C_old' : '';
-  return {name: name || 'config', members: shortList(voters),
-    description: `the configuration ${name && `${name} `}of ${membersText(voters)}`};
+  const isNew = configAt(configIndexBefore(server, index))?.newVoters === voters;
+  return {name: isNew ? 'C_new' : 'config', members: shortList(voters),
+    description: `the configuration ${isNew ? 'C_new ' : ''}of ${membersText(voters)}`};
 }
 
 /* ---- Displayed configurations -------------------------------------------- */

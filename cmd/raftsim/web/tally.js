@@ -2,14 +2,14 @@
 
 // Returns the old and the new voters of the first change in `frames`, as two bit masks.
 function listsOf(frames) {
-  const {voters, newVoters} = frames.flatMap(({servers}) => servers).find((server) => server.newVoters);
+  const {voters, newVoters} = frames.flatMap(({servers}) => servers).flatMap(({log}) => log).find((entry) => entry[3]?.newVoters)[3];
   return [voters, newVoters];
 }
 
 // Returns a row for each leader once a change has begun: its last `index`, the set of servers that
 // have `stored` that entry, and the lists of which it `needs` a majority.
 function talliesOf({servers}) {
-  return servers.filter(({role, config}) => role === 'leader' && config).map((leader) => {
+  return servers.filter((server) => server.role === 'leader' && configNameOf(server, servers)).map((leader) => {
     const index = lastOf(leader), [term] = entryOf(leader, index);
     const stored = servers.reduce((set, server, i) => (entryOf(server, index)?.[0] === term ? set | (1 << i) : set), 0);
     return {id: leader.id, index, stored, needs: [leader.voters, leader.newVoters]};
