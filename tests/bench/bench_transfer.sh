@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: MIT
 #
 # bench_transfer.sh - measures how long a server behind a slow link takes to restart and
-# catch up from a snapshot. It needs python3 and `make release`.
+# catch up from a snapshot. It needs python3 and `make release`. Below 18 MB, the leader
+# still has the log entries, and sends no snapshot.
 # Environment: BENCH_MB (30), BENCH_ROUND_TRIP_MS (100), BENCH_BYTES_PER_S (125000000),
 # BENCH_ELECTION_TIMEOUT (1000-2000); BENCH_RECEIVER, another raftd for that server.
 set -euo pipefail
