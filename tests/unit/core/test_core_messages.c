@@ -283,8 +283,11 @@ SERVER_TEST(sec53_bt1_next_index_stays_in_the_log_despite_invalid_conflict_data,
                                      .log_terms = leader_log,
                                      .options = &fast_backtracking});
             when_append_fails(s, 2, 10, terms[j], indexes[i]);
-            assert_true(s->raft->next_index[1] >= 1);
-            assert_true(s->raft->next_index[1] <= 10);
+            const raft_index next = s->raft->next_index[1];
+
+            expect_that(next >= 1 && next <= 10,
+                        "nextIndex[S2] is between 1 and 10",
+                        "nextIndex[S2] is %" PRIu64, next);
         }
     }
 }

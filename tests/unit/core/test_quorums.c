@@ -30,6 +30,24 @@ static uint64_t reference_quorum_value(const struct raft_config *config,
     return 0;
 }
 
+static void check_quorum_value(const struct raft_config *config,
+                               const uint64_t values[])
+{
+    const uint64_t actual = raft_quorum_value(config, values);
+    const uint64_t expected = reference_quorum_value(config, values);
+
+    if (actual == expected) {
+        return;
+    }
+    report_given(
+        phrase_of("the configuration %s", describe_config(config).text).text);
+    for (size_t i = 0; i < config->member_count; i++) {
+        report_event(
+            phrase_of("matchIndex[S%zu] is %" PRIu64, i + 1, values[i]).text);
+    }
+    expect_u64("the highest index that a quorum has", actual, expected);
+}
+
 /* Tries every assignment of five servers to C_old and C_new, with every
  * combination of the match indexes 0, 1 and 2. The test was prompted by a bug
  * in Camunda's Raft (its issue 57387). */
@@ -50,8 +68,7 @@ TEST(sec6_mb5_joint_quorum_needs_majorities_of_both_c_old_and_c_new)
             for (size_t i = 0; i < 5; i++, left /= 3) {
                 values[i] = left % 3;
             }
-            t_u64_eq(raft_quorum_value(&config, values),
-                     reference_quorum_value(&config, values));
+            check_quorum_value(&config, values);
         }
     }
 }

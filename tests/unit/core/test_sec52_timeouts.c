@@ -29,7 +29,9 @@ TEST(sec52_rt1_servers_seeded_with_their_ids_get_different_timeouts)
         raft_destroy(r);
     }
     free(out);
-    assert_int_not_equal(first[0], first[1]);
+    report_given("two servers with different IDs and random seeds");
+    expect_that(first[0] != first[1], "their election timeouts differ",
+                "both timeouts are %" PRIu32 " ticks", first[0]);
 }
 
 /* Every timeout from the minimum to the maximum is chosen reasonably often, and
@@ -44,13 +46,18 @@ SERVER_TEST(sec52_rt1_timeouts_come_from_the_whole_range, s)
         then_fired(s, RT_1, 1);
         const uint32_t ticks = s->raft->election_ticks_left;
 
-        assert_true(ticks >= TEST_ELECTION_TICKS_MIN);
-        assert_true(ticks <= TEST_ELECTION_TICKS_MAX);
+        expect_that(ticks >= TEST_ELECTION_TICKS_MIN &&
+                        ticks <= TEST_ELECTION_TICKS_MAX,
+                    "the election timeout is 10 to 20 ticks",
+                    "the timeout is %" PRIu32 " ticks", ticks);
         drawn[ticks]++;
     }
+    report_given("a follower that resets its election timer 1000 times");
     for (size_t i = TEST_ELECTION_TICKS_MIN; i <= TEST_ELECTION_TICKS_MAX;
          i++) {
-        assert_true(drawn[i] > 1000 / 11 / 2);
+        expect_that(drawn[i] > 1000 / 11 / 2,
+                    "each timeout from 10 to 20 ticks is about equally likely",
+                    "a timeout of %zu ticks is chosen %zu times", i, drawn[i]);
     }
 }
 
@@ -79,5 +86,8 @@ SERVER_TEST(sec52_rt1_servers_with_the_same_seed_get_different_timeouts, s)
     }
     /* There are 11 possible timeouts, so independent choices differ in about 91
      * of 100 tries. */
-    assert_true(different >= 80);
+    report_given("100 pairs of servers with different IDs but the same seed");
+    expect_that(different >= 80,
+                "the election timeouts differ in at least 80 pairs",
+                "the timeouts differ in %zu pairs", different);
 }

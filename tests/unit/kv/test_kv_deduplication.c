@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "tests/t.h"
+#include "tests/unit/kv/kv_expect.h"
 #include "tests/unit/kv/kv_fixture.h"
 
 static struct kv_outcome apply(struct kv *kv, raft_index index,
@@ -56,8 +57,11 @@ TEST(sec8_cl2_retried_write_is_deduplicated_after_restoring_a_snapshot)
     const struct kv_outcome retry = apply(
         other, 3, &(struct kv_command){&delete, 1, .session = 7, .number = 1});
 
-    assert_int_equal(retry.result, KV_DONE);
-    t_u64_eq(retry.index, 2);
+    report_given("a state machine restored from a snapshot, in which entry 2 "
+                 "had serial number 1 in session 7");
+    report_event("Entry 3 has the same serial number and session");
+    expect_kv_result(retry.result, KV_DONE);
+    expect_u64("the index in the response to the retry", retry.index, 2);
     kv_fixture_free(&bytes);
     kv_destroy(other);
     kv_destroy(kv);
@@ -74,7 +78,10 @@ TEST(sec8_cl2_session_state_does_not_depend_on_the_local_clock)
 
     kv_stats(earlier, &a);
     kv_stats(later, &b);
-    t_u64_eq(a.state_hash, b.state_hash);
+    report_given(
+        "two state machines that apply the same entries at different times");
+    expect_that(a.state_hash == b.state_hash, "both reach the same state",
+                "their states differ");
     kv_destroy(earlier);
     kv_destroy(later);
 }
