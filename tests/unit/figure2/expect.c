@@ -59,6 +59,19 @@ void expect_role_at(const struct server *s, enum role expected,
     }
 }
 
+/* Turns "112" into "1, 1, 2". */
+static void separate_terms(const char *terms, char list[3 * MAX_SHOWN_ENTRIES])
+{
+    for (int i = 0; i < MAX_SHOWN_ENTRIES && terms[i] != '\0'; i++) {
+        if (i > 0) {
+            *list++ = ',';
+            *list++ = ' ';
+        }
+        *list++ = terms[i];
+    }
+    *list = '\0';
+}
+
 void expect_log_at(const struct server *s, const char *expected,
                    struct expectation e)
 {
@@ -70,7 +83,12 @@ void expect_log_at(const struct server *s, const char *expected,
         actual[i - 1] = term >= 0 && term <= 9 ? "0123456789"[term] : '?';
     }
     if (strcmp(actual, expected) != 0) {
+        char actual_list[3 * MAX_SHOWN_ENTRIES];
+        char expected_list[3 * MAX_SHOWN_ENTRIES];
+
+        separate_terms(actual, actual_list);
+        separate_terms(expected, expected_list);
         fail_with(e, "The %s of S%d has the terms [%s], not [%s]", e.expression,
-                  s->id, actual, expected);
+                  s->id, actual_list, expected_list);
     }
 }
