@@ -6,6 +6,7 @@
 
 #include <setjmp.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "raft/base/check.h"
 #include "raft/node/core_hooks.h"
@@ -14,14 +15,25 @@ static struct {
     jmp_buf return_point;
     char *violation;
     size_t violation_bytes;
+    enum failure_class failure_class;
     bool active;
 } guard;
 
-_Noreturn static void jump_back(void)
+_Noreturn static void jump_back(enum failure_class failure_class)
 {
+    guard.failure_class = failure_class;
     core_on_panic(NULL);
     guard.active = false;
     longjmp(guard.return_point, 1);
+}
+
+/* Returns true for the assertions of raft/invariants.c that stop a violation of
+ * Figure 3 before the checker can see it. All but one name their property. */
+static bool asserts_safety(const char *reason)
+{
+    return strncmp(reason, "Fig3:", strlen("Fig3:")) == 0 ||
+           strcmp(reason,
+                  "an uncommitted entry was given to the state machine") == 0;
 }
 
 /* Called when an assertion fails. It must not return, so it records the failure
@@ -30,15 +42,30 @@ static void on_panic(const char *reason, const char *file, int line)
 {
     snprintf(guard.violation, guard.violation_bytes, "core: %s (%s:%d)", reason,
              file, line);
-    jump_back();
+    jump_back(asserts_safety(reason) ? FAILURE_SAFETY : FAILURE_CRASH);
+}
+
+static void abort_work(enum failure_class failure_class, const char *reason)
+{
+    if (guard.active) {
+        snprintf(guard.violation, guard.violation_bytes, "core: %s", reason);
+        jump_back(failure_class);
+    }
 }
 
 void sim_guard_abort(const char *reason)
 {
-    if (guard.active) {
-        snprintf(guard.violation, guard.violation_bytes, "core: %s", reason);
-        jump_back();
-    }
+    abort_work(FAILURE_CRASH, reason);
+}
+
+void sim_guard_time_out(void)
+{
+    abort_work(FAILURE_TIMEOUT, "it never ends");
+}
+
+enum failure_class sim_guard_failure_class(void)
+{
+    return guard.failure_class;
 }
 
 bool sim_guard(void (*work)(void *argument), void *argument, char *violation,

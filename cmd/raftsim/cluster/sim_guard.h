@@ -10,6 +10,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "cmd/raftsim/cluster/failure_class.h"
+
 /* Calls work(argument), and catches any raft_assert() that fails during the
  * call. Returns true if none failed. Otherwise returns false, and describes the
  * failure in `violation`, as in "core: r->x <= r->y (raft/log.c:12)".
@@ -23,5 +25,11 @@ bool sim_guard(void (*work)(void *argument), void *argument, char *violation,
  * failed with the message `reason`. Does nothing if no such function is
  * running. Meant for signal handlers. */
 void sim_guard_abort(const char *reason);
+
+/* Like sim_guard_abort(), for a function that has used up its CPU time. */
+void sim_guard_time_out(void);
+
+/* Returns the class of the latest failure that sim_guard() caught. */
+enum failure_class sim_guard_failure_class(void);
 
 #endif

@@ -132,6 +132,7 @@ enum { CHAOS_FAILURE_BYTES = 300 };
 
 struct chaos_verdict {
     enum chaos_failure_kind problem;
+    enum failure_class failure_class;
     char failure[CHAOS_FAILURE_BYTES]; /* one-line description of the failure */
 };
 

@@ -20,6 +20,7 @@ struct progress {
     FILE *out;
     FILE *err;
     bool is_terminal;
+    bool classifies_failures;
     double begun;
     /* The time, in seconds, at which to print the next progress line. */
     double next;
@@ -134,8 +135,14 @@ static void handle_report(struct progress *p, const struct job_report *report)
     if (report->outcome == JOB_FAILED || is_crash) {
         p->failure_count++;
         clear_line(p);
-        fprintf(p->err, "seed %llu: %s\n", (ull)report->seed,
-                report->verdict.failure);
+        if (p->classifies_failures) {
+            fprintf(p->err, "[%s] seed %llu: %s\n",
+                    failure_class_name(report->verdict.failure_class),
+                    (ull)report->seed, report->verdict.failure);
+        } else {
+            fprintf(p->err, "seed %llu: %s\n", (ull)report->seed,
+                    report->verdict.failure);
+        }
     }
     if (report->outcome == JOB_FAILURE_WRITTEN) {
         clear_line(p);
@@ -259,6 +266,8 @@ int random_search_run(const struct random_search *search, FILE *out, FILE *err)
     struct progress progress = {.out = out,
                                 .err = err,
                                 .is_terminal = isatty(fileno(err)) == 1,
+                                .classifies_failures =
+                                    search->classifies_failures,
                                 .begun = seconds()};
 
     if (!is_writable(search->directory)) {

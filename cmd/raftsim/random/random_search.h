@@ -5,6 +5,7 @@
 #ifndef RAFTSIM_RANDOM_RANDOM_SEARCH_H
 #define RAFTSIM_RANDOM_RANDOM_SEARCH_H
 
+#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 
@@ -20,6 +21,7 @@ struct random_search {
     uint32_t up_to;
     /* The directory in which the scenarios of failed runs are saved. */
     const char *directory;
+    bool classifies_failures; /* see raftsim --classify */
 };
 
 /* A randomized test with all Raft features enabled also checks its own

@@ -71,7 +71,7 @@ enum player_result player_force_timeout(struct player *player, const char *word,
             return PLAYER_OK;
         }
     }
-    return player_failed(player, word,
+    return player_failed(player, FAILURE_LIVENESS, word,
                          "this server did not start an election when its "
                          "election timeout elapsed");
 }

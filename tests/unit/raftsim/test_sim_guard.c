@@ -64,6 +64,7 @@ TEST(aborting_a_guarded_function_returns_the_reason_as_a_violation)
 
     sim_guard_abort("it crashes"); /* no effect outside sim_guard() */
     assert_false(sim_guard(crash, "it crashes", violation, sizeof(violation)));
+    assert_int_equal(sim_guard_failure_class(), FAILURE_CRASH);
     assert_string_equal(violation, "core: it crashes");
 }
 
