@@ -6,6 +6,8 @@
 # The caller sets these variables:
 # - `functions`: the functions to replace with stubs, for the student to fill in.
 # - `given`: the functions to reduce to declarations. The student gets them precompiled.
+# - `headers`: a list of header files. A stub without a comment of its own gets the
+#   comment of its declaration there.
 # - `rules`: an output file. The script appends the name of each Raft rule (such as
 #   RV_2) that the student must implement.
 #
@@ -14,6 +16,29 @@
 # the student's own definitions override them.
 
 function is_in(list, name) { return index(" " list " ", " " name "() ") > 0 }
+
+# Stores the comment above each function that a header declares in contract[].
+function read_contracts(header,    line, comment)
+{
+    while ((getline line < header) > 0) {
+        if (line ~ /^(\/| )\*/) {
+            comment = comment line "\n"
+            continue
+        }
+        if (line ~ /^[a-z].*\(/) {
+            contract[name_in(line)] = comment
+        }
+        comment = ""
+    }
+    close(header)
+}
+
+function name_in(signature)
+{
+    sub(/\(.*/, "", signature)
+    sub(/.*[ *]/, "", signature)
+    return signature
+}
 
 function print_stub(    i)
 {
@@ -74,6 +99,9 @@ function begin_body(    is_ours)
         fate = "blank"
         tag_count = 0
         done++
+        if (!has_comment) {
+            printf "%s", contract[name]
+        }
     } else if (is_in(given, name)) {
         fate = "declare"
     }
@@ -83,11 +111,18 @@ function begin_body(    is_ours)
     print head (fate == "declare" ? ";" : "")
 }
 
+BEGIN {
+    for (i = split(headers, header_list, " "); i > 0; i--) {
+        read_contracts(header_list[i])
+    }
+}
+
+/\*\/$/ { comment_end = FNR }
+
 # Treat an unindented line that contains "(" as the start of a function's signature.
 head == "" && !fate && /^[a-z].*\(/ {
-    name = $0
-    sub(/\(.*/, "", name)
-    sub(/.*[ *]/, "", name)
+    name = name_in($0)
+    has_comment = comment_end == FNR - 1
     head = $0
     if (!/;$/) {
         next

@@ -2,7 +2,8 @@
 # fits.sh - checks that a lab can be built on this machine.
 #
 # A lab comes with precompiled object files. This script fails with an explanation if
-# they were built for another platform, or if the student has edited the lab's headers.
+# they were built for another platform, or if the student has edited the lab's headers,
+# or a copy of a source file.
 #
 # Run `fits.sh` in the lab's folder, before compiling anything.
 #
@@ -24,6 +25,16 @@ for header in $(tar -tf $given/headers.tar); do
         echo "error: $header was changed, but grading and the precompiled functions" \
             "need the original. To restore it:" \
             "tar -xmf $given/headers.tar $header" >&2
+        exit 1
+    }
+done
+# Some archivers and editors replace a link with a copy, which would never be compiled.
+# shellcheck disable=SC2013 # the file names contain no spaces
+for file in $(sed -n 's/^file //p' lab.txt); do
+    link=yours/${file##*/}
+    [ ! -e "$link" ] || cmp -s "$link" "$file" || {
+        echo "error: $link is no longer a link to $file, and the two differ." \
+            "Make sure that your work is in $file, then run: ln -sf ../$file $link" >&2
         exit 1
     }
 done

@@ -1,21 +1,34 @@
 # tests.awk - selects a lab's tests, and prints their lines for lab.txt.
 #
 # A lab gets these tests:
-# - The tests that docs/labs.md names for the lab.
 # - The tests of each Raft rule that the student implements.
 # - The tests that catch a known bug in the functions that the student writes.
 #
-# Tests of topics that have not been taught yet are left out, unless docs/labs.md names
-# them. The variable `later` is a pattern that matches their file names.
+# Tests of topics that have not been taught yet are left out. The variable `later` is a
+# pattern that matches their file names. The lines of lab_tests.txt whose lab matches the
+# pattern `labs` then add and remove single tests.
 #
 # Input files, in order:
 # - raft/rules.h, which defines a tag (such as RV_2) for each rule of the Raft paper.
-# - The file ".rules", which lists the rule tags and test names chosen for this lab.
+# - The file ".rules", which lists the rule tags of this lab.
+# - lab_tests.txt.
 # - The source files that the student edits, with the solutions removed.
 # - The descriptions of known bugs, in tests/mutants/.
 # - The test files.
 
 FILENAME == ".rules" { ours[$1] = 1; next }
+
+FILENAME ~ /lab_tests\.txt$/ {
+    if ($1 ~ labs) {
+        not_found[$3] = 1
+        if ($2 == "skip") {
+            skipped[$3] = 1
+        } else {
+            added_rows[$3] = added_rows[$3] " " $2
+        }
+    }
+    next
+}
 
 # Each .mut file describes a known bug, and names the tests that catch it. If the
 # student could introduce that bug, add those tests to killer[].
@@ -47,17 +60,25 @@ FILENAME !~ /^tests\// { is_file[FILENAME] = 1; there[FILENAME "\n" $0] = 1; nex
 name_of_test($0) != "" {
     name = name_of_test($0)
     tag = rule_of(name)
-    if ((name in ours) ||
-        (FILENAME !~ later && ((tag in ours) || (name in killer)))) {
-        order[++count] = FILENAME SUBSEP FNR
-        test[FILENAME, FNR] = (tag == "" ? "-" : tag) " " program_of(FILENAME) " " name
+    delete not_found[name]
+    rows = added_rows[name]
+    if (FILENAME !~ later && ((tag in ours) || (name in killer)) && !(name in skipped) &&
+        index(rows " ", " " tag " ") == 0) {
+        rows = rows " " (tag == "" ? "-" : tag)
+    }
+    order[++count] = FILENAME SUBSEP FNR
+    for (i = split(rows, row, " "); i > 0; i--) {
+        test[FILENAME, FNR] = test[FILENAME, FNR] \
+            "test " row[i] " " program_of(FILENAME) " " name "\n"
     }
 }
 
 END {
     for (i = 1; i <= count; i++) {
-        if (order[i] in test) {
-            print "test", test[order[i]]
-        }
+        printf "%s", test[order[i]]
+    }
+    for (name in not_found) {
+        print "cmd/raftlab/lab_tests.txt: there is no test " name > "/dev/stderr"
+        exit 1
     }
 }
