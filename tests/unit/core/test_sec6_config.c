@@ -90,6 +90,44 @@ TEST(largest_config_fits_in_the_encoding_buffer)
                         sizeof(config.members));
 }
 
+TEST(address_of_any_length_is_decoded_only_if_it_fits_with_its_nul)
+{
+    /* One voter, with the ID 7. Its address follows a length byte. */
+    enum { LENGTH_AT = 12 };
+    uint8_t bytes[LENGTH_AT + 1 + UINT8_MAX] = {1, 0, 1, 7, [11] = 1};
+    uint8_t encoded[RAFT_MAX_CONFIG_BYTES];
+    struct raft_config config;
+
+    memset(bytes + LENGTH_AT + 1, 'a', UINT8_MAX);
+    for (size_t length = 0; length <= UINT8_MAX; length++) {
+        const size_t count = LENGTH_AT + 1 + length;
+        const bool fits = length < RAFT_MAX_ADDRESS_BYTES;
+
+        bytes[LENGTH_AT] = (uint8_t)length;
+        t_u64_eq(raft_config_decode(bytes, count, &config), fits);
+        if (fits) {
+            t_u64_eq(raft_config_encode(&config, encoded), count);
+            assert_memory_equal(encoded, bytes, count);
+        }
+    }
+}
+
+TEST(configuration_with_too_many_members_is_rejected)
+{
+    /* Each member is an ID, flags and an empty address. Only the first votes.
+     */
+    enum { HEADER = 3, MEMBER = 10, COUNT = RAFT_MAX_SLOTS + 1 };
+    uint8_t bytes[HEADER + COUNT * MEMBER] = {1, 0, COUNT, [11] = 1};
+    struct raft_config config;
+
+    for (size_t i = 0; i < COUNT; i++) {
+        bytes[HEADER + i * MEMBER] = (uint8_t)(i + 1);
+    }
+    assert_false(raft_config_decode(bytes, sizeof(bytes), &config));
+    bytes[2] = COUNT - 1;
+    assert_true(raft_config_decode(bytes, sizeof(bytes) - MEMBER, &config));
+}
+
 /* The first byte is the format version. Version 2 adds the names, and older
  * servers can read only version 1. */
 TEST(configuration_without_member_names_is_encoded_in_the_old_format)
@@ -173,6 +211,8 @@ SERVER_TEST(invalid_membership_changes_are_rejected, s)
     change = change_to(0, "1 2");
     then_change_is_rejected(s, &change);
     change = change_to(7, "1 2 1");
+    then_change_is_rejected(s, &change);
+    change = change_to(7, "0 1");
     then_change_is_rejected(s, &change);
     change = change_to(7, "1 0");
     then_change_is_rejected(s, &change);
