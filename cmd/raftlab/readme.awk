@@ -14,14 +14,15 @@ END {
     gsub(/ /, "-", anchor)
 
     print "# " title "\n\n" introduction "## What to write\n"
-    print "Edit and hand in only the files in `yours/`, which are links to the sources."
+    print "You edit only the files below, and `yours/` has a link to each of them."
     print "Search them for \"Yours to write\" to find these empty functions:\n"
     for (i = 1; i <= file_count; i++) {
         gsub(/[a-z_\/]+\.c|[a-z_0-9]+\(\)/, "`&`", files[i])
         gsub(/` `/, "`, `", files[i])
         wrap("", "  ", files[i])
     }
-    print "\nThe comment above each function says what it must do. Before you start, read"
+    print "\nHand in the files themselves, not the links.\n"
+    print "The comment above each function says what it must do. Before you start, read"
     print "[how to work on a lab](docs/labs.md#how-to-work-on-labs-1-to-7), and"
     print "[this lab's hints](docs/labs.md#" anchor "),"
     print "which give the details that the paper leaves out.\n"
