@@ -4,7 +4,7 @@
 /^## / { is_ours = $0 ~ "^## Lab " lab ":" }
 !is_ours { next }
 
-/^## / { title = substr($0, 4) }
+/^## / { title = substr($0, 4); page = FILENAME }
 /^(Read|Begin with) /, /^$/ { introduction = introduction $0 "\n" }
 /^- [a-z_\/]*\.c: / { files[++file_count] = $0 }
 
@@ -24,7 +24,7 @@ END {
     print "\nHand in the files themselves, not the links.\n"
     print "The comment above each function says what it must do. Before you start, read"
     print "[how to work on a lab](docs/labs.md#how-to-work-on-labs-1-to-7), and"
-    print "[this lab's hints](docs/labs.md#" anchor "),"
+    print "[this lab's hints](" page "#" anchor "),"
     print "which give the details that the paper leaves out.\n"
     print "## Test your work\n"
     print "    make grade          # prints your points, and what to look at next"
