@@ -34,7 +34,8 @@ for file in $(sed -n 's/^file //p' lab.txt); do
     link=yours/${file##*/}
     [ ! -e "$link" ] || cmp -s "$link" "$file" || {
         echo "error: $link is no longer a link to $file, and the two differ." \
-            "Make sure that your work is in $file, then run: ln -sf ../$file $link" >&2
+            "Make sure that your work is in $file, then run:" \
+            "mv $link $link.saved && ln -s ../$file $link" >&2
         exit 1
     }
 done

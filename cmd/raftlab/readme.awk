@@ -14,12 +14,15 @@ END {
     gsub(/ /, "-", anchor)
 
     print "# " title "\n\n" introduction "## What to write\n"
-    print "You edit only the files below, and `yours/` has a link to each of them."
+    print "You edit the files below, and `yours/` has a link to each of them."
     print "Search them for \"Yours to write\" to find these empty functions:\n"
     for (i = 1; i <= file_count; i++) {
         gsub(/[a-z_\/]+\.c|[a-z_0-9]+\(\)/, "`&`", files[i])
         gsub(/` `/, "`, `", files[i])
         wrap("", "  ", files[i])
+    }
+    if (joined != lab) {
+        print "\nThe files of your earlier labs are in `yours/` too, and are graded with these."
     }
     print "\nHand in the files themselves, not the links.\n"
     print "The comment above each function says what it must do. Before you start, read"

@@ -6,7 +6,8 @@
 #
 # Tests of topics that have not been taught yet are left out. The variable `later` is a
 # pattern that matches their file names. The lines of lab_tests.txt whose lab matches the
-# pattern `labs` then add and remove single tests.
+# pattern `labs` then add and remove single tests. Only those of `lab` itself can add a
+# test of a later topic.
 #
 # Input files, in order:
 # - raft/rules.h, which defines a tag (such as RV_2) for each rule of the Raft paper.
@@ -25,6 +26,7 @@ FILENAME ~ /lab_tests\.txt$/ {
             skipped[$3] = 1
         } else {
             added_rows[$3] = added_rows[$3] " " $2
+            is_own_addition[$3] += $1 == lab
         }
     }
     next
@@ -61,7 +63,7 @@ name_of_test($0) != "" {
     name = name_of_test($0)
     tag = rule_of(name)
     delete not_found[name]
-    rows = added_rows[name]
+    rows = is_own_addition[name] || FILENAME !~ later ? added_rows[name] : ""
     if (FILENAME !~ later && ((tag in ours) || (name in killer)) && !(name in skipped) &&
         index(rows " ", " " tag " ") == 0) {
         rows = rows " " (tag == "" ? "-" : tag)
