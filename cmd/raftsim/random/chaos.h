@@ -10,7 +10,8 @@
  * and make progress. Then the faults end for all servers. Finally, the history
  * of client operations is checked for linearizability.
  *
- * Some runs then repeat all of this with crashes that also damage disks. */
+ * Some runs then repeat all of this with crashes that also damage disks. Some
+ * others end with a failover on slow or hung disks. */
 #ifndef RAFTSIM_CHAOS_H
 #define RAFTSIM_CHAOS_H
 
@@ -80,7 +81,10 @@
     X(PARTIAL_PARTITIONS, \
       "partial network partitions that the leader survived") \
     X(SLOW_ELECTIONS, \
-      "successful elections with disks slower than the election timeout")
+      "successful elections with disks slower than the election timeout") \
+    X(SLOW_RESTARTS, \
+      "leader restarts on slow disks after which the first winner stayed") \
+    X(HUNG_LEADERS,       "leaders with a hung disk that were replaced")
 /* clang-format on */
 
 #define CHAOS_NAME(name, says) CHAOS_##name,
