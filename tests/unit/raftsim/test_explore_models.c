@@ -60,6 +60,25 @@ TEST(model_checker_explores_crashes_during_log_appends_and_truncations)
     }
 }
 
+/* A server can ask for pre-votes any number of times while the replies wait for
+ * another server's disk. */
+TEST(model_with_pre_vote_and_delayed_disks_has_finitely_many_states)
+{
+    struct explore_model model = *explore_find_model("pre-vote-disk");
+    size_t holding = 0;
+
+    model.servers = 2; /* for speed */
+    struct explore_search *search = search_create(&model, MEMORY);
+
+    search_run(search, NULL);
+    assert_int_equal(search->verdict, EXPLORE_COMPLETE);
+    for (uint32_t i = 0; i < search->tables.server_bytes.count; i++) {
+        holding += search->tables.servers[i].held_pre_vote_replies != 0;
+    }
+    assert_true(holding > 0);
+    search_free(search);
+}
+
 /* max_batch_entries limits the entries in one AppendEntries. A model exercises
  * that limit only if its log can hold more entries than that. */
 TEST(every_model_with_a_batch_limit_has_enough_entries_to_exceed_it)
