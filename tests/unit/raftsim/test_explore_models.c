@@ -71,7 +71,8 @@ TEST(model_with_pre_vote_and_delayed_disks_has_finitely_many_states)
     struct explore_search *search = search_create(&model, MEMORY);
 
     search_run(search, NULL);
-    assert_int_equal(search->verdict, EXPLORE_COMPLETE);
+    assert_string_equal(search->violation, "");
+    assert_false(search->stopped);
     for (uint32_t i = 0; i < search->tables.server_bytes.count; i++) {
         holding += search->tables.servers[i].held_pre_vote_replies != 0;
     }
