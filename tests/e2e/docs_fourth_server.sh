@@ -14,7 +14,7 @@ http[1]=$host:$HTTP_BASE http[4]=$host:$((HTTP_BASE + 3)) log[4]=$work/node4.log
 
 stop_all_processes() {
     [[ ! ${pid[4]:-} ]] || kill_child "${pid[4]}"
-    cmd/raftd/cluster.sh down >/dev/null
+    bash cmd/raftd/cluster.sh down >/dev/null
 }
 
 # The manual's commands, with this test's programs, ports and directory.
@@ -26,7 +26,7 @@ stop_all_processes() {
             -e 's/:908\([1-4]\)/:$((RAFT_BASE + \1 - 1))/g'
 )"
 
-cmd/raftd/cluster.sh up >/dev/null
+bash cmd/raftd/cluster.sh up >/dev/null
 eval "exec $start" </dev/null 2>"${log[4]}" &
 pid[4]=$!
 wait_until 30 grep -qs 'is now a member' "${log[4]}" || fail "node4 does not join"
