@@ -580,8 +580,7 @@ int main(int argc, char **argv)
 
     server.replica = replica_open_with(&settings, &options);
     if (server.replica == NULL) {
-        /* The library has logged the reason. */
-        return replica_last_error()->code == REPLICA_ERROR_BAD_DATA ? 76 : 1;
+        return 1; /* the library has logged the reason */
     }
     bool succeeded = run(&server);
 
