@@ -10,7 +10,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "http/errors.h"
+#include "http/response/errors.h"
 
 struct http;
 struct http_request;

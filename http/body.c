@@ -12,8 +12,8 @@
 
 #include "http/body.h"
 #include "http/json/json.h"
-#include "http/response.h"
-#include "http/watchdog.h"
+#include "http/response/response.h"
+#include "http/workers/watchdog.h"
 
 enum { DISCARD_NS = 1000000000 };
 

@@ -11,7 +11,7 @@
 #include <unistd.h>
 
 #include "cmd/raftbench/client_connection.h"
-#include "http/errors.h"
+#include "http/response/errors.h"
 #include "net/clock.h"
 
 enum { REST_MS = 10, REDIRECTS_MAX = 5 };

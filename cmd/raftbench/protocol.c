@@ -9,7 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "http/base64.h"
+#include "http/encoding/base64.h"
 
 /* The space reserved in a request body for JSON field names and punctuation. */
 enum { FRAME_BYTES = 256 };

@@ -13,7 +13,7 @@
 
 #include "cmd/common/user_input.h"
 #include "cmd/raftctl/keys.h"
-#include "http/base64.h"
+#include "http/encoding/base64.h"
 #include "http/json/json.h"
 #include "kv/command.h"
 

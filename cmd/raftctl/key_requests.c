@@ -12,8 +12,8 @@
 #include <string.h>
 
 #include "cmd/raftctl/keys.h"
-#include "http/errors.h"
 #include "http/json/json.h"
+#include "http/response/errors.h"
 #include "kv/command.h"
 #include "net/clock.h"
 

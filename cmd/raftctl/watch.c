@@ -9,7 +9,7 @@
 
 #include "cmd/raftctl/escape.h"
 #include "cmd/raftctl/keys.h"
-#include "http/base64.h"
+#include "http/encoding/base64.h"
 #include "http/json/json.h"
 
 /* The longest time that a read waits on the server for a change. A server that

@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "http/internal.h"
-#include "http/sockets.h"
+#include "http/workers/sockets.h"
 
 /* Returns a listening socket and stores its address, or returns -1. */
 static int open_unix_listener(struct net_address *address)

@@ -12,13 +12,13 @@
 #include <time.h>
 
 #include "http/client/response_headers.h"
-#include "http/forward.h"
+#include "http/encoding/url.h"
+#include "http/forwarding/forward.h"
 #include "http/json/json.h"
-#include "http/response.h"
+#include "http/response/response.h"
 #include "http/routes/cluster.h"
 #include "http/routes/member_ops.h"
 #include "http/routes/routes.h"
-#include "http/url.h"
 
 enum {
     LEADER_WITHIN_MS = 1000,

@@ -15,14 +15,14 @@
 #include <string.h>
 #include <time.h>
 
-#include "http/forward.h"
+#include "http/encoding/url.h"
+#include "http/forwarding/forward.h"
 #include "http/injected_faults.h"
 #include "http/json/json.h"
-#include "http/response.h"
+#include "http/response/response.h"
 #include "http/routes/cluster.h"
 #include "http/routes/member_ops.h"
 #include "http/routes/routes.h"
-#include "http/url.h"
 
 /* Forwards the request if ?at= names another member. Returns 0 if this server
  * should handle it, or else the status of the response that was sent. */

@@ -6,7 +6,7 @@
 #include <stdio.h>
 
 #include "http/json/json.h"
-#include "http/response.h"
+#include "http/response/response.h"
 #include "http/routes/cluster.h"
 #include "http/routes/routes.h"
 

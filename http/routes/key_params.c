@@ -7,8 +7,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "http/response.h"
-#include "http/url.h"
+#include "http/encoding/url.h"
+#include "http/response/response.h"
 
 int key_decode(struct http_request *request, const char *from, size_t bytes,
                bool in_query, struct key *key)

@@ -8,9 +8,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "http/response.h"
+#include "http/encoding/url.h"
+#include "http/response/response.h"
 #include "http/routes/cluster.h"
-#include "http/url.h"
 #include "net/address.h"
 
 const char *member_name(const struct server_status *view, size_t slot)

@@ -7,10 +7,10 @@
 #include <stdlib.h>
 
 #include "http/blocking_query.h"
-#include "http/forward.h"
-#include "http/response.h"
-#include "http/session_id.h"
-#include "http/url.h"
+#include "http/encoding/session_id.h"
+#include "http/encoding/url.h"
+#include "http/forwarding/forward.h"
+#include "http/response/response.h"
 
 /* Returns true if the leader was lost while it was handling this write. An
  * unknown outcome has two possible causes: a timeout or a lost leader. Before

@@ -10,11 +10,11 @@
 #define HTTP_ROUTES_SUBMIT_H
 
 #include "http/body.h"
-#include "http/leader_route.h"
+#include "http/forwarding/leader_route.h"
 
 /* Submits a request to the Raft event loop, and waits for *result. On a
  * follower, the request takes the route that `need` selects; see
- * http/leader_route.h. */
+ * http/forwarding/leader_route.h. */
 int submit_and_wait(struct http_request *request, enum leader_need need,
                     struct request_params params,
                     struct request_result *result);
@@ -23,7 +23,7 @@ int submit_and_wait(struct http_request *request, enum leader_need need,
  * applied, and stores its log index in *index. If the client retries with the
  * same Idempotency-Key header, the write is not applied twice. On a follower,
  * the write is passed to the leader, or the client is redirected there; see
- * http/leader_route.h. */
+ * http/forwarding/leader_route.h. */
 int submit_write(struct http_request *request,
                  const struct kv_operation *operations, size_t count,
                  uint64_t *index);

@@ -5,7 +5,7 @@
  */
 #include <string.h>
 
-#include "http/response.h"
+#include "http/response/response.h"
 #include "http/routes/routes.h"
 
 int web_ui_get(struct http_request *request)

@@ -8,7 +8,7 @@
  * outer object into its fields, must agree with a full parse.
  */
 #include "http/json/json.h"
-#include "http/url.h"
+#include "http/encoding/url.h"
 #include "tests/fuzz/fuzz.h"
 
 static cJSON *parse(cJSON *parser(const uint8_t *, size_t, struct json_error *),

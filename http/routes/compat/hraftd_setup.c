@@ -12,8 +12,8 @@
 #include <string.h>
 
 #include "http/client/http_conn.h"
-#include "http/forward.h"
-#include "http/response.h"
+#include "http/forwarding/forward.h"
+#include "http/response/response.h"
 #include "http/routes/cluster.h"
 #include "http/routes/compat/hraftd_servers.h"
 #include "http/routes/member_ops.h"

@@ -10,11 +10,11 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "http/encoding/url.h"
 #include "http/json/json.h"
-#include "http/response.h"
+#include "http/response/response.h"
 #include "http/routes/member_ops.h"
 #include "http/routes/routes.h"
-#include "http/url.h"
 
 /* The buffer size for a query parameter, which is enough for any valid member
  * name or address. */

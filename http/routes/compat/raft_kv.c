@@ -10,8 +10,8 @@
 #include <string.h>
 
 #include "http/json/json.h"
-#include "http/response.h"
-#include "http/response_memory.h"
+#include "http/response/response.h"
+#include "http/response/response_memory.h"
 #include "http/routes/key_params.h"
 #include "http/routes/member_ops.h"
 #include "http/routes/read_barrier.h"

@@ -11,12 +11,12 @@
 #include <string.h>
 
 #include "http/blocking_query.h"
-#include "http/forward.h"
+#include "http/encoding/url.h"
+#include "http/forwarding/forward.h"
 #include "http/json/json.h"
 #include "http/routes/consul/consul.h"
 #include "http/routes/read_barrier.h"
 #include "http/routes/routes.h"
-#include "http/url.h"
 
 /* ---- Parameters ---------------------------------------------------------- */
 

@@ -10,7 +10,7 @@
 #ifndef HTTP_ROUTES_CONSUL_CONSUL_H
 #define HTTP_ROUTES_CONSUL_CONSUL_H
 
-#include "http/response.h"
+#include "http/response/response.h"
 #include "http/routes/key_params.h"
 #include "http/routes/submit.h"
 

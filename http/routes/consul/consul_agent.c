@@ -3,7 +3,7 @@
  * consul_agent.c - Consul's /v1/status, /v1/agent/self and /v1/catalog/register
  * routes. Clients use them to find the leader and to learn about this
  * server. */
-#include "http/response.h"
+#include "http/response/response.h"
 #include "http/routes/cluster.h"
 #include "http/routes/consul/consul.h"
 #include "http/routes/member_ops.h"

@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "http/json/json.h"
-#include "http/response_memory.h"
+#include "http/response/response_memory.h"
 #include "http/routes/consul/consul.h"
 #include "http/routes/read_barrier.h"
 #include "http/routes/routes.h"

@@ -15,7 +15,7 @@
 #include "cmd/raftbench/protocol.h"
 #include "cmd/raftbench/report.h"
 #include "cmd/raftbench/target.h"
-#include "http/base64.h"
+#include "http/encoding/base64.h"
 
 TEST(histogram_percentiles_are_accurate_to_one_percent)
 {

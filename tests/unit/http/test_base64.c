@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "http/base64.h"
+#include "http/encoding/base64.h"
 #include "tests/t.h"
 
 /* base64(1) and MIME encoders break their output into lines. */

@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "http/errors.h"
+#include "http/response/errors.h"
 #include "tests/t.h"
 #include "tests/unit/common/golden.h"
 #include "tests/unit/http/http_client.h"

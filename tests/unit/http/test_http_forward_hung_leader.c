@@ -8,7 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "http/forward.h"
+#include "http/forwarding/forward.h"
 #include "tests/t.h"
 #include "tests/unit/http/http_pair.h"
 

@@ -10,7 +10,7 @@
 #include <unistd.h>
 
 #include "cmd/raftsim/cluster/sim_random.h"
-#include "http/session_id.h"
+#include "http/encoding/session_id.h"
 #include "tests/unit/http/http_fixture.h"
 
 enum { CLIENTS = 12 };

@@ -148,7 +148,8 @@ static bool body_matches(struct script *s, const char *expected,
     return *got != 0;
 }
 
-/* Returns the outcome that http/error_table.h gives to an error code. */
+/* Returns the outcome that http/response/error_table.h gives to an error code.
+ */
 static const char *outcome_of_code(const char *code)
 {
     for (enum http_error error = ERR_NONE + 1; error < ERR_COUNT; error++) {

@@ -12,7 +12,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "http/drain.h"
+#include "http/workers/drain.h"
 #include "tests/t.h"
 #include "tests/unit/http/http_fixture.h"
 

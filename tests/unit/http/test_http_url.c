@@ -4,7 +4,7 @@
  */
 #include <string.h>
 
-#include "http/url.h"
+#include "http/encoding/url.h"
 #include "tests/t.h"
 
 TEST(decoder_expands_percent_escapes_in_paths_and_queries)

@@ -11,7 +11,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "http/watchdog.h"
+#include "http/workers/watchdog.h"
 #include "net/clock.h"
 #include "tests/t.h"
 #include "tests/unit/http/http_fixture.h"

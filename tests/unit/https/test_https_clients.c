@@ -7,8 +7,8 @@
 #include <stdlib.h>
 
 #include "cmd/raftctl/ctl.h"
+#include "http/forwarding/leader_reply.h"
 #include "http/https/conn_pool.h"
-#include "http/leader_reply.h"
 #include "tests/unit/http/http_pair.h"
 #include "tests/unit/https/https_fixture.h"
 

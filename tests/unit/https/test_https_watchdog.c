@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT
  *
  * test_https_watchdog.c - tests that slow or idle HTTPS clients cannot occupy
- * the worker threads. The watchdog (http/watchdog.h) shuts down one of the
- * relay's sockets, and that must end the worker's read or write.
+ * the worker threads. The watchdog (http/workers/watchdog.h) shuts down one of
+ * the relay's sockets, and that must end the worker's read or write.
  *
  * The servers have very long timeouts. Instead of waiting for a deadline, a
  * test moves it into the past. */
@@ -12,8 +12,8 @@
 #include <unistd.h>
 
 #include "http/https/relay.h"
-#include "http/sockets.h"
-#include "http/watchdog.h"
+#include "http/workers/sockets.h"
+#include "http/workers/watchdog.h"
 #include "tests/unit/https/https_fixture.h"
 
 #define HEADERS " HTTP/1.1\r\nHost: localhost\r\n\r\n"

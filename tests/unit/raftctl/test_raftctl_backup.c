@@ -16,7 +16,7 @@
 #include <unistd.h>
 
 #include "cmd/raftctl/ctl.h"
-#include "http/response.h"
+#include "http/response/response.h"
 #include "net/clock.h"
 #include "raft/storage/flush.h"
 #include "tests/t.h"
