@@ -59,7 +59,7 @@ _raftd() {
     DIR) offers=$(compgen -d -- "$word") ;;
     *) offers=$(IFS=' ' && compgen -W "$offers" -- "$word") ;;
     esac
-    # shellcheck disable=SC2206 # split at newlines; bash 3.2 has no mapfile
+    # shellcheck disable=SC2206 # split at newlines, in a way that bash 3.2 supports
     COMPREPLY=($offers)
 }
 complete -o filenames -F _raftd raftd raftctl raftbench raftsim hraftd \

@@ -1,14 +1,19 @@
 #!/bin/sh
-# Runs ShellCheck on every shell script in the tree, as identified by its first line,
-# and rejects features that macOS lacks.
+# Runs ShellCheck on the given scripts, or on every shell script in the tree, and rejects
+# features that macOS lacks. A script is recognized by its suffix or its first line.
+# Usage: shellcheck.sh [FILE...]
 set -eu
 
 command -v shellcheck >/dev/null 2>&1 || {
     echo "shellcheck: not installed (package shellcheck)" >&2
     exit 1
 }
-scripts=$(find .ci cmd tests docs -type f | while read -r file; do
-    head -n 1 "$file" | grep -Eq '^#!.*(sh|bash)$' && echo "$file"
+[ $# -gt 0 ] || set -- .ci cmd tests docs
+scripts=$(find "$@" -type f | while read -r file; do
+    case $file in
+    *.sh | *.bash) echo "$file" ;;
+    *) head -n 1 "$file" | grep -Eq '^#!.*(sh|bash)$' && echo "$file" ;;
+    esac
 done || true)
 # shellcheck disable=SC2086 # the file names contain no spaces
 shellcheck -x -P SCRIPTDIR:. $scripts
@@ -22,7 +27,7 @@ exec \{|\[-[0-9]+\]|\[\[ (! )?-v|printf '"'?%\\("'
 (^|[ (])(timeout|nproc|setsid|sha256sum|tac) '
 # shellcheck disable=SC2086
 if echo "$scripts" | grep -Ev '^\.ci/|/shellcheck\.sh$' |
-    xargs grep -nE "$unknown"; then
+    xargs grep -nE "$unknown" /dev/null; then
     echo "shellcheck: these lines use features that macOS lacks"
     exit 1
 fi
