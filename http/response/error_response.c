@@ -244,17 +244,23 @@ void http_stalled_reason(const struct server_status *view,
     }
 }
 
-void http_not_ready_reason(struct http *http, char reason[STATUS_REASON_BYTES])
+bool http_view_is_ready(const struct server_status *view,
+                        char reason[STATUS_REASON_BYTES])
 {
-    const struct server_status *view = &http->view;
-
-    (void)pthread_mutex_lock(&http->view_lock);
+    /* The rest of a stalled server's status is out of date. */
     http_stalled_reason(view, reason);
-    if (!view->ready) {
+    if (reason[0] == 0 && !view->ready) {
         (void)snprintf(reason, STATUS_REASON_BYTES, "%s",
                        view->not_ready_reason[0] != 0 ? view->not_ready_reason
                                                       : "not ready");
     }
+    return reason[0] == 0;
+}
+
+void http_not_ready_reason(struct http *http, char reason[STATUS_REASON_BYTES])
+{
+    (void)pthread_mutex_lock(&http->view_lock);
+    (void)http_view_is_ready(&http->view, reason);
     (void)pthread_mutex_unlock(&http->view_lock);
 }
 

@@ -168,6 +168,9 @@ int respond_no_leader(struct http_request *request);
 /* Writes to `reason` why the server is not ready, or "" if it is ready. /readyz
  * reports the same text. Any thread may call this. */
 void http_not_ready_reason(struct http *http, char reason[STATUS_REASON_BYTES]);
+/* Does the same for a copy of the status, and returns true if it is ready. */
+bool http_view_is_ready(const struct server_status *view,
+                        char reason[STATUS_REASON_BYTES]);
 
 /* Checks whether the Raft event loop is stuck. If it has not updated the status
  * in `view` for several seconds, writes an error message to `reason`; otherwise

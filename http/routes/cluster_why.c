@@ -174,7 +174,8 @@ static void write_why(struct http_request *request, FILE *out,
     struct report *report = context;
     const struct server_status *view = report->view;
     const bool committed = report->index <= view->raft.commit_index;
-    char leader[CLUSTER_ID_BYTES] = "";
+    char leader[CLUSTER_ID_BYTES] = "", problem[STATUS_REASON_BYTES];
+    const bool is_ready = http_view_is_ready(view, problem);
 
     (void)request;
     (void)response;
@@ -183,9 +184,9 @@ static void write_why(struct http_request *request, FILE *out,
     (void)fprintf(out,
                   "{\"index\":\"%" PRIu64 "\",\"committed\":%s,\"reasons\":[",
                   report->index, committed ? "true" : "false");
-    if (!view->ready) {
+    if (!is_ready) {
         add_reason(report, no_rule, "not ready: %s",
-                   error_explanation(view->not_ready_reason));
+                   error_explanation(problem));
     }
     if (view->raft.awaits_refill) {
         add_reason(report, VF_1,
@@ -194,8 +195,7 @@ static void write_why(struct http_request *request, FILE *out,
     } else if (view->cluster_id != 0 &&
                view->raft.leader_id == RAFT_NO_SERVER) {
         explain_no_leader(report);
-    } else if (!view->ready && view->cluster_id != 0 &&
-               !view->directory_is_gone) {
+    } else if (!is_ready && view->raft.last_applied < view->raft.commit_index) {
         add_reason(report, ALL_1,
                    "this server knows that entries are committed up to %llu, "
                    "but has applied them only up to %llu",
@@ -203,7 +203,7 @@ static void write_why(struct http_request *request, FILE *out,
                    (unsigned long long)view->raft.last_applied);
     }
     if (view->damage_reason[0] != 0 &&
-        strcmp(view->damage_reason, view->not_ready_reason) != 0) {
+        strcmp(view->damage_reason, problem) != 0) {
         add_reason(report, no_rule, "%s", view->damage_reason);
     }
     if (view->disk_full_reason[0] != 0) {
@@ -245,6 +245,7 @@ static raft_index last_entry(const struct http_request *request,
 int cluster_why_get(struct http_request *request)
 {
     struct server_status view;
+    char problem[STATUS_REASON_BYTES];
     const char *value = NULL;
     size_t bytes = 0, index = 0;
     const size_t count =
@@ -258,7 +259,7 @@ int cluster_why_get(struct http_request *request)
             "index must be the number of an entry, such as 12");
     }
     cluster_copy_view(request, &view);
-    if (view.ready && view.raft.role != RAFT_LEADER &&
+    if (http_view_is_ready(&view, problem) && view.raft.role != RAFT_LEADER &&
         view.damage_reason[0] == 0) {
         const int status =
             forward_try_leader(request, view.leader_http, LEADER_WITHIN_MS);

@@ -71,13 +71,12 @@ struct server_status {
      * The event loop must set this to 0 before it lets a follower take over as
      * leader. */
     uint64_t lease_until_ns;
-    /* True if this server is ready for clients. It must know a leader, have
-     * caught up since starting, and have a working disk.
-     *
-     * Also false while we reject clients in favor of another cluster, for
-     * example because one backup was restored twice (joining/join.h). */
+    /* True if this server is ready for clients. status/health.c lists the
+     * conditions. */
     bool ready;
     char not_ready_reason[STATUS_REASON_BYTES]; /* why `ready` is false */
+    /* See health_set_application_problem(); "" if there is none. */
+    char application_problem[STATUS_REASON_BYTES];
     /* True if this server's state machine may lack data that clients have
      * written. That is so after starting, until the server has caught up. It is
      * also so while we reject clients in favor of another cluster

@@ -174,6 +174,27 @@ TEST_AROUND(hung_disk_is_logged_and_makes_the_server_not_ready, set_up,
     assert_true(server.status.ready);
 }
 
+TEST_AROUND(application_problem_makes_the_server_not_ready, set_up, tear_down)
+{
+    static const struct server_options options = {.directory = "/data/n1"};
+
+    server.options = &options;
+    assert_int_equal(node_fixture_receive_append(&node_fixture, 1, 0, 0, 1),
+                     RAFT_OK);
+    health_set_application_problem(&server, "no certificate");
+    status_refresh(&server);
+    assert_string_equal(server.status.not_ready_reason,
+                        "catching up with the leader");
+    server.last_reported.ready_once = true;
+    status_refresh(&server);
+    assert_false(server.status.ready);
+    assert_string_equal(server.status.not_ready_reason, "no certificate");
+    assert_false(server.status.may_be_missing_data);
+    health_set_application_problem(&server, "");
+    status_refresh(&server);
+    assert_true(server.status.ready);
+}
+
 /* ---- Reasons for stepping down ------------------------------------------- */
 
 TEST_AROUND(d62_cq1_leader_logs_that_it_stepped_down_for_lack_of_a_quorum,
