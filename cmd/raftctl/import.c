@@ -241,8 +241,7 @@ static int read_entries(struct import *import)
 
 static int check_access(const struct import *import, const struct entry *entry)
 {
-    const int status =
-        ctl_key_request(import->ctl, "GET", entry->pair.key, "raw");
+    const int status = ctl_fetch_key(import->ctl, entry->pair.key, "raw");
 
     if (status == CTL_OK || status == CTL_NOT_FOUND) {
         return CTL_OK;

@@ -15,13 +15,8 @@
 #include "http/json/json.h"
 #include "http/response/errors.h"
 #include "kv/command.h"
-#include "net/clock.h"
 
-enum {
-    RETRY_SECONDS = 10,
-    REQUEST_LINE_BYTES = 3 * KV_MAX_KEY_BYTES + 256,
-    ADDRESS_BYTES = 160
-};
+enum { REQUEST_LINE_BYTES = 3 * KV_MAX_KEY_BYTES + 256 };
 
 /* The nil UUID, which is never the ID of a real session. */
 #define NIL_SESSION "00000000-0000-0000-0000-000000000000"
@@ -31,48 +26,52 @@ static const char session_settings[] =
 
 /* ---- Sending ------------------------------------------------------------- */
 
-static void set_body(struct ctl *c, const char *body, size_t bytes)
+/* Describes a request about keys or sessions. */
+static struct ctl_request key_request(const char *line, const char *body,
+                                      size_t body_bytes)
 {
-    c->body = body;
-    c->body_bytes = bytes;
+    return (struct ctl_request){.line = line,
+                                .body = body,
+                                .body_bytes = body_bytes,
+                                .allows_not_found = true,
+                                .retry = CTL_KEEP_TRYING,
+                                .format = CTL_TEXT};
 }
 
-/* Tries the servers in turn until one responds or RETRY_SECONDS have passed.
- * Afterwards, clears the request's body and Idempotency-Key header. The next
- * request must not reuse them. */
-static int send_with_retries(struct ctl *c, const char *request)
+int ctl_send_with_retries(struct ctl *c, const char *line, const char *body,
+                          size_t body_bytes)
 {
-    c->retry_until_ns = net_clock_ns() + RETRY_SECONDS * NS_PER_S;
-    const int status = ctl_request(c, request, NULL, NULL);
+    const struct ctl_request request = key_request(line, body, body_bytes);
 
-    c->body_bytes = 0;
-    *c->idempotency_header = '\0';
-    return status;
+    return ctl_request(c, &request);
+}
+
+/* Sends a write with retries. It carries c->session and a sequence number, so
+ * that the servers apply it at most once. */
+static int send_in_session(struct ctl *c, const char *line, const char *body,
+                           size_t body_bytes)
+{
+    struct ctl_request request = key_request(line, body, body_bytes);
+    char key[sizeof(c->session) + 24];
+
+    snprintf(key, sizeof(key), "%s:%" PRIu64, c->session, ++c->write_count);
+    request.idempotency_key = key;
+    request.is_write = true;
+    return ctl_request(c, &request);
 }
 
 /* Sends a write once, to the server that most recently responded. Prints no
  * error message. CTL_NO_LEADER guarantees that the write had no effect. */
-static int send_once(struct ctl *c, const char *request)
+static int send_once(struct ctl *c, const char *line, const char *body)
 {
-    const char *const servers = c->servers;
-    const char *const all_servers = c->all_servers;
+    struct ctl_request request = key_request(line, body, strlen(body));
     FILE *const err = c->err;
-    char address[ADDRESS_BYTES];
 
-    snprintf(address, sizeof(address), "%.*s", (int)strcspn(servers, ","),
-             servers);
-    c->servers = address;
-    c->all_servers = "";
+    request.is_write = true;
+    request.retry = CTL_CURRENT_SERVER_ONLY;
     c->err = NULL;
-    /* This dummy header tells ctl_request() that the request is a write, so
-     * that a lost response is reported as "outcome unknown". The server ignores
-     * the value "none". */
-    snprintf(c->idempotency_header, sizeof(c->idempotency_header),
-             "Idempotency-Key: none\r\n");
-    const int status = send_with_retries(c, request);
+    const int status = ctl_request(c, &request);
 
-    c->servers = servers;
-    c->all_servers = all_servers;
     c->err = err;
     return status;
 }
@@ -93,18 +92,12 @@ static void format_key_request(char line[REQUEST_LINE_BYTES],
     snprintf(at, REQUEST_LINE_BYTES - (size_t)(at - line), "?%s", query);
 }
 
-int ctl_key_request(struct ctl *c, const char *method, const char *key,
-                    const char *query)
+int ctl_fetch_key(struct ctl *c, const char *key, const char *query)
 {
     char line[REQUEST_LINE_BYTES];
 
-    format_key_request(line, method, key, query);
-    if (strcmp(method, "GET") != 0) {
-        snprintf(c->idempotency_header, sizeof(c->idempotency_header),
-                 "Idempotency-Key: %s:%" PRIu64 "\r\n", c->session,
-                 ++c->write_count);
-    }
-    return send_with_retries(c, line);
+    format_key_request(line, "GET", key, query);
+    return ctl_send_with_retries(c, line, NULL, 0);
 }
 
 /* ---- Reading ------------------------------------------------------------- */
@@ -130,7 +123,7 @@ int ctl_parse_keys(struct ctl *c, int status)
 
 int ctl_read_key(struct ctl *c, const char *key, const char *query)
 {
-    return ctl_parse_keys(c, ctl_key_request(c, "GET", key, query));
+    return ctl_parse_keys(c, ctl_fetch_key(c, key, query));
 }
 
 char *ctl_field(const cJSON *object, const char *name)
@@ -152,9 +145,9 @@ int ctl_session_request(struct ctl *c, const char *action)
     const bool is_new = *c->session == '\0';
     char line[96];
 
-    set_body(c, session_settings, is_new ? strlen(session_settings) : 0);
     snprintf(line, sizeof(line), "PUT /v1/session/%s/%s", action, c->session);
-    const int status = send_with_retries(c, line);
+    const int status = ctl_send_with_retries(
+        c, line, session_settings, is_new ? strlen(session_settings) : 0);
 
     if (status == CTL_NOT_FOUND && is_new) {
         return ctl_fail(
@@ -172,13 +165,13 @@ int ctl_prepare_to_write(struct ctl *c)
     /* Wait until there is a leader, by retrying a harmless read that needs one.
      * Otherwise the code below could mistake an election for a refusal to
      * create a session. */
-    int status = send_with_retries(c, "GET /v1/session/info/" NIL_SESSION);
+    int status =
+        ctl_send_with_retries(c, "GET /v1/session/info/" NIL_SESSION, NULL, 0);
 
     if (status != CTL_OK && status != CTL_NOT_FOUND) {
         return status;
     }
-    set_body(c, session_settings, strlen(session_settings));
-    status = send_once(c, "PUT /v1/session/create");
+    status = send_once(c, "PUT /v1/session/create", session_settings);
     if (status == CTL_OK) {
         remember_session(c);
     } else if (status != CTL_NO_LEADER) {
@@ -196,9 +189,10 @@ int ctl_prepare_to_write(struct ctl *c)
 /* Sends a write once, without a client session. Returns CTL_NO_LEADER, without
  * printing an error, if the write had no effect and the caller may try again.
  * Prints an error for any other failure. */
-static int write_without_session(struct ctl *c, const char *request)
+static int write_without_session(struct ctl *c, const char *line,
+                                 const char *body)
 {
-    const int status = send_once(c, request);
+    const int status = send_once(c, line, body);
 
     if (status == CTL_OK || status == CTL_NO_LEADER) {
         return status;
@@ -232,8 +226,7 @@ static int put_without_session(struct ctl *c, const struct key_value *pair)
     if (body == NULL) {
         return ctl_fail(c, CTL_FAILED, "out of memory");
     }
-    set_body(c, body, strlen(body));
-    const int status = write_without_session(c, "POST /key?as=pair");
+    const int status = write_without_session(c, "POST /key?as=pair", body);
 
     cJSON_free(body);
     return status;
@@ -246,7 +239,7 @@ static int require_session(struct ctl *c)
 
 int ctl_put_pair(struct ctl *c, const struct key_value *pair)
 {
-    char query[32];
+    char query[32], line[REQUEST_LINE_BYTES];
     int status;
 
     if (*c->session == '\0' && ctl_can_put_without_session(pair)) {
@@ -260,26 +253,24 @@ int ctl_put_pair(struct ctl *c, const struct key_value *pair)
         return status;
     }
     snprintf(query, sizeof(query), "flags=%" PRIu64, pair->flags);
-    set_body(c, pair->value, pair->value_bytes);
-    return ctl_key_request(c, "PUT", pair->key, query);
+    format_key_request(line, "PUT", pair->key, query);
+    return send_in_session(c, line, pair->value, pair->value_bytes);
 }
 
 int ctl_delete_keys(struct ctl *c, const char *key, bool is_prefix)
 {
-    const char *query = is_prefix ? "recurse" : "";
+    char line[REQUEST_LINE_BYTES];
     int status;
 
+    format_key_request(line, "DELETE", key, is_prefix ? "recurse" : "");
     if (*c->session == '\0') {
-        char line[REQUEST_LINE_BYTES];
-
-        format_key_request(line, "DELETE", key, query);
-        status = write_without_session(c, line);
+        status = write_without_session(c, line, "");
         if (status != CTL_NO_LEADER) {
             return status;
         }
     }
     status = require_session(c);
-    return status != CTL_OK ? status : ctl_key_request(c, "DELETE", key, query);
+    return status != CTL_OK ? status : send_in_session(c, line, NULL, 0);
 }
 
 int ctl_check_value_size(struct ctl *c, const struct key_value *pair)
@@ -290,6 +281,5 @@ int ctl_check_value_size(struct ctl *c, const struct key_value *pair)
      * write can never take effect, because it asks to release a lock held by a
      * nonexistent session. */
     format_key_request(line, "PUT", pair->key, "release=" NIL_SESSION);
-    set_body(c, pair->value, pair->value_bytes);
-    return send_with_retries(c, line);
+    return ctl_send_with_retries(c, line, pair->value, pair->value_bytes);
 }

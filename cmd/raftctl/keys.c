@@ -17,7 +17,7 @@ enum { MAX_FILE_BYTES = 256 << 20 };
 
 int ctl_get(struct ctl *c)
 {
-    const int status = ctl_key_request(c, "GET", c->arguments[0], "raw");
+    const int status = ctl_fetch_key(c, c->arguments[0], "raw");
 
     if (status != CTL_OK) {
         return status;
@@ -191,7 +191,7 @@ int ctl_delete(struct ctl *c)
     }
     /* Read the key first, so that a missing key can be reported. The response
      * to DELETE does not say whether the key existed. */
-    int status = c->recurse ? CTL_OK : ctl_key_request(c, "GET", key, "raw");
+    int status = c->recurse ? CTL_OK : ctl_fetch_key(c, key, "raw");
 
     if (status == CTL_OK) {
         status = ctl_prepare_to_write(c);

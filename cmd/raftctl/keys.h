@@ -15,7 +15,7 @@
 
 /* ---- key_requests.c ------------------------------------------------------ */
 
-/* Parses the response to ctl_key_request() into c->json, as a list of keys.
+/* Parses the response to ctl_fetch_key() into c->json, as a list of keys.
  * Pass that call's result as `status`.
  *
  * If the request found no keys (CTL_NOT_FOUND), the list is empty and the

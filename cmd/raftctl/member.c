@@ -182,6 +182,18 @@ static int preview_change(const struct ctl *c, cJSON *members, bool is_add)
     return CTL_OK;
 }
 
+/* Requests a membership change or a leadership transfer. */
+static int send_change(struct ctl *c, const char *line, const char *body)
+{
+    const struct ctl_request request = {.line = line,
+                                        .body = body,
+                                        .body_bytes = strlen(body),
+                                        .is_write = true,
+                                        .retry = CTL_NEVER_RESEND};
+
+    return ctl_request(c, &request);
+}
+
 /* Previews `member add` or `member remove`. With --yes, also sends the new list
  * of members to the cluster. */
 static int change_membership(struct ctl *c, cJSON *members)
@@ -199,9 +211,9 @@ static int change_membership(struct ctl *c, cJSON *members)
 
         status = body == NULL
                      ? ctl_fail(c, CTL_FAILED, "out of memory")
-                     : ctl_request(
+                     : send_change(
                            c, c->force ? "PUT /cluster?force" : "PUT /cluster",
-                           body, NULL);
+                           body);
         free(body);
         fputs(status == CTL_OK ? "Done\n" : "", c->out);
     }
@@ -211,7 +223,7 @@ static int change_membership(struct ctl *c, cJSON *members)
 int ctl_member(struct ctl *c)
 {
     static const char row_format[] = "%-12s %-16s %-9s %-21s %s\n";
-    const int status = ctl_request(c, "GET /cluster", NULL, NULL);
+    const int status = ctl_fetch(c, "GET /cluster");
     cJSON *members = cJSON_GetObjectItemCaseSensitive(c->json, "members");
     const cJSON *member;
 
@@ -262,7 +274,7 @@ static const cJSON *find_most_up_to_date(const struct ctl *c,
 
 int ctl_transfer(struct ctl *c)
 {
-    const int status = ctl_request(c, "GET /cluster", NULL, NULL);
+    const int status = ctl_fetch(c, "GET /cluster");
     const cJSON *members = cJSON_GetObjectItemCaseSensitive(c->json, "members");
     char label[RAFT_MAX_NAME_BYTES], body[64];
 
@@ -292,8 +304,7 @@ int ctl_transfer(struct ctl *c)
     }
     snprintf(body, sizeof(body), "{\"to\":\"%.16s\"}", id);
     const int transferred =
-        is_leader ? CTL_OK
-                  : ctl_request(c, "POST /cluster/transfer", body, NULL);
+        is_leader ? CTL_OK : send_change(c, "POST /cluster/transfer", body);
 
     if (transferred == CTL_OK) {
         fprintf(c->out, "%s is %s the leader\n", label,

@@ -147,7 +147,7 @@ static int await_changes(struct ctl *c, cJSON **known)
     snprintf(
         query, sizeof(query), "%swait=%ds&index=%" PRIu64 "&known=%zu-%" PRIu64,
         c->recurse ? "recurse&" : "", WAIT_SECONDS, c->index, count, newest);
-    int status = ctl_key_request(c, "GET", c->arguments[0], query);
+    int status = ctl_fetch_key(c, c->arguments[0], query);
 
     /* The response "null" means that no key has changed. */
     if (status == CTL_OK && strcmp(c->text, "null") == 0) {
