@@ -13,7 +13,7 @@ unset ${!CONSUL_@} ${!RAFTCTL_@}
 
 # Run the manual's commands, which create the CA and the servers' shared certificate.
 # shellcheck disable=SC2016 # the backticks are Markdown
-sed -n '/^## Serve HTTPS/,/```$/p' docs/operations.md |
+sed -n '/^## Bootstrap a cluster/,/```$/p' docs/operations.md |
     sed -e '1,/```sh/d' -e '$d' -e "s/10.0.0.1/$host/" >"$work/commands"
 (cd "$work" && sh -e commands 2>said) || fail "the manual's commands: $(<"$work/said")"
 issue_certificate client ca DNS:client
