@@ -204,6 +204,20 @@ static bool connect_to_target(struct attempt *attempt)
     return true;
 }
 
+/* Logs why TLS failed on the attempt's closed connection, if it did. */
+static void warn_of_tls_error(const struct attempt *attempt)
+{
+    struct http *http = attempt->request->http;
+    char text[HTTP_ADDRESS_BYTES + STREAM_ERROR_BYTES + 64];
+
+    if (attempt->conn.tls_error[0] != '\0') {
+        (void)snprintf(text, sizeof(text),
+                       "cannot forward a request over HTTPS to %s: %s",
+                       attempt->target->http, attempt->conn.tls_error);
+        http_warn_rate_limited(http, &http->forward_warned_ns, text);
+    }
+}
+
 /* Sends the request to `target`, and waits for the response. */
 static void make_attempt(struct attempt *attempt, struct http_request *request,
                          const struct target *target)
@@ -232,6 +246,9 @@ static void make_attempt(struct attempt *attempt, struct http_request *request,
         attempt->outcome = ANSWERED;
         /* The response stays valid if the leader changes. */
         attempt->conn.should_give_up = NULL;
+    } else if (stream_was_rejected(&attempt->conn.stream)) {
+        attempt->outcome = NOT_SENT;
+        http_conn_fail_handshake(&attempt->conn);
     } else if (!request_is_read(request)) {
         request->outcome_unknown = true;
     }
@@ -246,6 +263,7 @@ static void end_attempt(struct attempt *attempt)
     } else if (attempt->outcome == NO_ANSWER || attempt->outcome == ANSWERED) {
         http_conn_close(&attempt->conn);
     }
+    warn_of_tls_error(attempt);
     free(attempt->reply.bytes);
     atomic_fetch_add(&free_slots, 1);
 }
@@ -328,7 +346,7 @@ static int respond_with_reply(struct http_request *request,
 /* Tells the client how the last attempt ended, and returns the status. */
 static int respond_after(struct http_request *request, struct attempt *attempt)
 {
-    char detail[HTTP_ADDRESS_BYTES + HTTP_CONN_ERROR_BYTES + 2];
+    char detail[HTTP_ADDRESS_BYTES + HTTP_CONN_ERROR_BYTES + 64];
 
     switch (attempt->outcome) {
     case ANSWERED:
@@ -342,7 +360,13 @@ static int respond_after(struct http_request *request, struct attempt *attempt)
     case NO_ANSWER:
         break;
     }
-    return respond_outcome_unknown(request, NO_ANSWER_FROM_LEADER);
+    const char *tls_error = stream_error(&attempt->conn.stream);
+
+    (void)snprintf(detail, sizeof(detail),
+                   NO_ANSWER_FROM_LEADER " at %s, because TLS failed (%s)",
+                   attempt->target->http, tls_error);
+    return respond_outcome_unknown(
+        request, *tls_error != '\0' ? detail : NO_ANSWER_FROM_LEADER);
 }
 
 /* Forwards the request to the server at `http`, and relays the response to the

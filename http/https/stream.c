@@ -59,6 +59,11 @@ bool stream_has_peer_certificate(const struct stream *stream)
            stream->ops->has_peer_certificate(stream->tls);
 }
 
+bool stream_was_rejected(const struct stream *stream)
+{
+    return stream->tls != NULL && stream->ops->was_rejected(stream->tls);
+}
+
 short stream_poll_event(ptrdiff_t result)
 {
     return result == STREAM_WANTS_READ ? POLLIN : POLLOUT;

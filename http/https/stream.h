@@ -32,6 +32,7 @@ struct tls_session_ops {
                       size_t byte_count);
     bool (*has_buffered_input)(const struct tls_session *session);
     bool (*has_peer_certificate)(const struct tls_session *session);
+    bool (*was_rejected)(const struct tls_session *session);
     const char *(*error)(const struct tls_session *session);
     void (*end)(struct tls_session *session);
 };
@@ -43,7 +44,8 @@ struct https {
     /* Loads the files again if they have changed. It looks at them at most once
      * a second, so it is cheap to call often. */
     void (*refresh)(struct https *https);
-    /* Returns when our own certificate expires, in seconds since 1970. */
+    /* Returns when the first certificate of our own chain expires, in seconds
+     * since 1970. */
     uint64_t (*expiry_s)(struct https *https);
     const struct tls_session_ops *session_ops;
 };
@@ -81,6 +83,11 @@ bool stream_has_buffered_input(const struct stream *stream);
 
 /* Returns true if the other end has presented a certificate that we trust. */
 bool stream_has_peer_certificate(const struct stream *stream);
+
+/* Returns true if TLS failed because the other end rejected our certificate. It
+ * has then accepted none of our data. In TLS 1.3, a client learns this only
+ * when it reads, after its own side of the handshake is complete. */
+bool stream_was_rejected(const struct stream *stream);
 
 /* Returns the poll() event for STREAM_WANTS_READ or STREAM_WANTS_WRITE. */
 short stream_poll_event(ptrdiff_t result);

@@ -50,20 +50,6 @@ bool tls_context_is_current(const SSL_CTX *context, const struct pem_file *file,
     return true;
 }
 
-uint64_t tls_context_expiry_s(const SSL_CTX *context)
-{
-    const X509 *own = SSL_CTX_get0_certificate(context);
-    const struct tm epoch = {.tm_year = 70, .tm_mday = 1};
-    struct tm expiry;
-    int days = 0, seconds = 0;
-
-    if (own == NULL || !ASN1_TIME_to_tm(X509_get0_notAfter(own), &expiry) ||
-        !OPENSSL_gmtime_diff(&days, &seconds, &epoch, &expiry)) {
-        return 0;
-    }
-    return (uint64_t)days * 24 * 3600 + (uint64_t)seconds;
-}
-
 /* ---- The three files ----------------------------------------------------- */
 
 /* Without a passphrase, OpenSSL would ask for one on the terminal. */
@@ -121,6 +107,20 @@ static bool use_certificate(SSL_CTX *context, const struct pem_file *file,
                    : pem_file_fail(file, tls_last_reason(), error);
 }
 
+/* Returns true if the key belongs to a certificate other than the first. */
+static bool is_key_of_later_certificate(SSL_CTX *context, const EVP_PKEY *key)
+{
+    STACK_OF(X509) *later = NULL;
+
+    (void)SSL_CTX_get0_chain_certs(context, &later);
+    for (int i = 0; i < sk_X509_num(later); i++) {
+        if (X509_check_private_key(sk_X509_value(later, i), key) == 1) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool use_key(SSL_CTX *context,
                     const struct pem_file files[PEM_FILE_COUNT],
                     char error[CERTIFICATES_ERROR_BYTES])
@@ -141,16 +141,53 @@ static bool use_key(SSL_CTX *context,
     const bool matches =
         X509_check_private_key(SSL_CTX_get0_certificate(context), key) == 1 &&
         SSL_CTX_use_PrivateKey(context, key) == 1;
+    const bool is_misordered =
+        !matches && is_key_of_later_certificate(context, key);
 
     EVP_PKEY_free(key);
+    if (is_misordered) {
+        return pem_file_fail(&files[PEM_CERTIFICATE],
+                             "the certificates are in the wrong order: put the "
+                             "one that belongs to the key first, followed by "
+                             "its issuers",
+                             error);
+    }
     (void)snprintf(mismatch, sizeof(mismatch),
                    "the key does not match the certificate in %.200s",
                    files[PEM_CERTIFICATE].path);
     return matches || pem_file_fail(file, mismatch, error);
 }
 
+/* Names the authorities in the request for a client's certificate, so that a
+ * client with several certificates can choose. A very long list is left out,
+ * because some clients limit the size of a handshake message. */
+static void name_authorities(SSL_CTX *context, STACK_OF(X509) * authorities)
+{
+    enum { MAX_LIST_BYTES = 16 << 10 };
+    STACK_OF(X509_NAME) *names = sk_X509_NAME_new_null();
+    int bytes = 0;
+
+    for (int i = 0; names != NULL && i < sk_X509_num(authorities); i++) {
+        X509 *trusted = sk_X509_value(authorities, i);
+        /* Clients compare the names with their issuers, and the file may hold
+         * a client's own certificate. */
+        X509_NAME *name = X509_NAME_dup(X509_check_ca(trusted) != 0
+                                            ? X509_get_subject_name(trusted)
+                                            : X509_get_issuer_name(trusted));
+
+        bytes += name != NULL ? 2 + i2d_X509_NAME(name, NULL) : 0;
+        if (name == NULL || bytes > MAX_LIST_BYTES ||
+            sk_X509_NAME_push(names, name) == 0) {
+            X509_NAME_free(name);
+            sk_X509_NAME_pop_free(names, X509_NAME_free);
+            return;
+        }
+    }
+    SSL_CTX_set_client_CA_list(context, names);
+}
+
 static bool trust(SSL_CTX *context, const struct pem_file *file,
-                  char error[CERTIFICATES_ERROR_BYTES])
+                  bool verifies_clients, char error[CERTIFICATES_ERROR_BYTES])
 {
     X509_STORE *store = SSL_CTX_get_cert_store(context);
 
@@ -165,6 +202,9 @@ static bool trust(SSL_CTX *context, const struct pem_file *file,
     for (int i = 0; is_added && i < sk_X509_num(authorities); i++) {
         is_added = X509_STORE_add_cert(store, sk_X509_value(authorities, i)) ||
                    pem_file_fail(file, tls_last_reason(), error);
+    }
+    if (is_added && verifies_clients) {
+        name_authorities(context, authorities);
     }
     sk_X509_pop_free(authorities, X509_free);
     /* Trust an intermediate authority without its root, as curl and Go do. */
@@ -198,7 +238,11 @@ static bool choose_settings(SSL_CTX *context)
     /* Sessions are never resumed, so every connection is checked against the
      * current files. */
     (void)SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
-    (void)SSL_CTX_set_num_tickets(context, 0);
+    /* Send a TLS 1.3 ticket anyway, which only names an uncached session. It
+     * carries the TCP acknowledgement of the client's last handshake message.
+     * Without that, a client that uses Nagle's algorithm would hold back its
+     * first request until the delayed acknowledgement, 40 ms later. */
+    (void)SSL_CTX_set_num_tickets(context, 1);
     /* Send the chain as it is in the file. By default, OpenSSL would rebuild
      * and verify it in every handshake. */
     (void)SSL_CTX_set_mode(context, SSL_MODE_NO_AUTO_CHAIN);
@@ -224,7 +268,7 @@ static bool use_files(SSL_CTX *context,
          (verifies_clients && !verify_clients(context, own, error)))) {
         return false;
     }
-    return trust(context, &files[PEM_AUTHORITY], error);
+    return trust(context, &files[PEM_AUTHORITY], verifies_clients, error);
 }
 
 SSL_CTX *tls_context_create(const struct pem_file files[PEM_FILE_COUNT],

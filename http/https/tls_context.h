@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT
  *
  * tls_context.h - turns the contents of PEM files into an OpenSSL context,
- * which holds the certificates and the TLS settings. Only certificates.c
- * includes this header. Any thread may call these functions. */
+ * which holds the certificates and the TLS settings. Only certificates.c and
+ * tls_check.c use it. Any thread may call these functions. */
 #ifndef HTTP_HTTPS_TLS_CONTEXT_H
 #define HTTP_HTTPS_TLS_CONTEXT_H
 
@@ -32,9 +32,5 @@ SSL_CTX *tls_context_create(const struct pem_file files[PEM_FILE_COUNT],
  * has expired or is not valid yet. */
 bool tls_context_is_current(const SSL_CTX *context, const struct pem_file *file,
                             char error[CERTIFICATES_ERROR_BYTES]);
-
-/* Returns when the context's own certificate expires, in seconds since 1970, or
- * 0 if it has none. */
-uint64_t tls_context_expiry_s(const SSL_CTX *context);
 
 #endif

@@ -18,7 +18,7 @@ struct tls_session {
      * returning, and stall all other clients of the relay. */
     bool may_read;
     bool awaits_hello; /* we are the server, and have sent nothing yet */
-    bool is_at_end, has_failed;
+    bool is_at_end, has_failed, was_rejected;
     char error[STREAM_ERROR_BYTES];
 };
 
@@ -112,6 +112,27 @@ static void begin_call(struct tls_session *session)
     session->may_read = true;
 }
 
+/* Returns true if the error is one of the alerts with which the other end
+ * aborts a handshake because of our certificate (RFC 8446, section 6.2). */
+static bool is_certificate_alert(unsigned long error)
+{
+    if (ERR_GET_LIB(error) != ERR_LIB_SSL) {
+        return false;
+    }
+    switch (ERR_GET_REASON(error) - SSL_AD_REASON_OFFSET) {
+    case SSL_AD_BAD_CERTIFICATE:
+    case SSL_AD_UNSUPPORTED_CERTIFICATE:
+    case SSL_AD_CERTIFICATE_REVOKED:
+    case SSL_AD_CERTIFICATE_EXPIRED:
+    case SSL_AD_CERTIFICATE_UNKNOWN:
+    case SSL_AD_UNKNOWN_CA:
+    case SSL_AD_DECRYPT_ERROR: /* a signature is wrong */
+        return true;
+    default:
+        return false;
+    }
+}
+
 static void record_failure(struct tls_session *session, int error)
 {
     const long verified = SSL_get_verify_result(session->ssl);
@@ -121,6 +142,12 @@ static void record_failure(struct tls_session *session, int error)
         (void)snprintf(session->error, sizeof(session->error),
                        "certificate rejected: %s",
                        X509_verify_cert_error_string(verified));
+    } else if (error == SSL_ERROR_SSL &&
+               is_certificate_alert(ERR_peek_error())) {
+        session->was_rejected = true;
+        (void)snprintf(session->error, sizeof(session->error),
+                       "%s: the other end rejects our certificate",
+                       tls_last_reason());
     } else if (error == SSL_ERROR_SSL) {
         const bool is_not_tls =
             ERR_GET_REASON(ERR_peek_error()) == SSL_R_WRONG_VERSION_NUMBER;
@@ -193,6 +220,11 @@ static bool has_peer_certificate(const struct tls_session *session)
            SSL_get_verify_result(session->ssl) == X509_V_OK;
 }
 
+static bool was_rejected(const struct tls_session *session)
+{
+    return session->was_rejected;
+}
+
 static const char *error_of(const struct tls_session *session)
 {
     return session->error;
@@ -214,6 +246,7 @@ const struct tls_session_ops tls_session_ops = {
     .send = send_some,
     .has_buffered_input = has_buffered_input,
     .has_peer_certificate = has_peer_certificate,
+    .was_rejected = was_rejected,
     .error = error_of,
     .end = end};
 
@@ -225,8 +258,7 @@ const struct tls_session_ops tls_session_ops = {
 static bool expect_host(SSL *ssl, const char *host)
 {
     SSL_set_verify(ssl, SSL_VERIFY_PEER, NULL);
-    SSL_set_hostflags(ssl, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS |
-                               X509_CHECK_FLAG_NEVER_CHECK_SUBJECT);
+    SSL_set_hostflags(ssl, TLS_HOST_FLAGS);
     /* OpenSSL would check no name at all for "", and accept any subdomain for
      * a name that starts with a dot. */
     if (*host == '\0' || *host == '.') {

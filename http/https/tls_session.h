@@ -1,13 +1,18 @@
 /* SPDX-License-Identifier: MIT
  *
- * tls_session.h - the TLS state of one connection. Only certificates.c includes
- * this header; everything else uses a struct stream. */
+ * tls_session.h - the TLS state of one connection. Only certificates.c and the
+ * tls_ files include this header; everything else uses a struct stream. */
 #ifndef HTTP_HTTPS_TLS_SESSION_H
 #define HTTP_HTTPS_TLS_SESSION_H
 
 #include <openssl/ssl.h>
+#include <openssl/x509v3.h>
 
 #include "http/https/stream.h"
+
+/* How a host name is compared with the names in a certificate. */
+#define TLS_HOST_FLAGS \
+    (X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS | X509_CHECK_FLAG_NEVER_CHECK_SUBJECT)
 
 extern const struct tls_session_ops tls_session_ops;
 

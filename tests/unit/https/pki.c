@@ -35,7 +35,8 @@ static void create_directory(void)
                    parent != NULL && *parent != '\0' ? parent : "/tmp");
     assert_non_null(mkdtemp(directory));
     assert_int_equal(atexit(remove_directory), 0);
-    pki_issue("ca", &(struct pki_certificate){.issuer = NULL});
+    /* This authority outlives all other certificates, until the year 2128. */
+    pki_issue("ca", &(struct pki_certificate){.not_after_s = 5000000000});
     pki_issue("other-ca", &(struct pki_certificate){.issuer = NULL});
     pki_issue("server",
               &(struct pki_certificate){.issuer = "ca", .names = here});

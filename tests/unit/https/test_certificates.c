@@ -62,10 +62,13 @@ TEST(load_error_names_the_unusable_file_and_the_cause)
         {"old.pem", "old.key", "ca.pem",
          "/old.pem: *expired*2001-09-09 01:46:40 UTC"},
         {"early.pem", "early.key", "ca.pem", "/early.pem: *before 2096-10-02"},
+        {"reversed.pem", "server.key", "ca.pem", "/reversed.pem: *wrong order"},
         {"cut.pem", "cut.key", "ca.pem", "/cut.pem: *damaged"}};
 
     issue_for_localhost("old", 1, YEAR_2001);
     issue_for_localhost("early", YEAR_2096, YEAR_2096 + 1);
+    pki_append("reversed.pem", "ca.pem");
+    pki_append("reversed.pem", "server.pem");
     issue_for_localhost("cut", 0, 0);
     pki_append("cut.pem", "ca.pem");
     /* Cut the file in the middle of its second certificate. */

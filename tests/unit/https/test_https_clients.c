@@ -80,6 +80,35 @@ HTTPS_TEST(nothing_is_forwarded_to_a_leader_with_the_wrong_certificate)
     }
 }
 
+/* In TLS 1.3, the rejection arrives after the request has been sent. */
+HTTPS_TEST(follower_says_that_the_leader_rejects_its_certificate)
+{
+    struct http_fixture *leader = https_start("server", mutual_tls);
+    struct http_fixture *f = https_start("stranger", https_only);
+    struct certificate_files files = {.authority = pki_path("other-ca.pem")};
+    struct https *client = pki_load(files);
+    const char *address = https_address(leader->port);
+    char pattern[200];
+
+    /* The leader warns only once a minute, so this leaves the follower's
+     * warning as the last one. */
+    struct http_conn first =
+        https_connect(leader->port, https_client("stranger"));
+
+    assert_null(http_conn_read_all(&first, 1, &(size_t){0}));
+    http_conn_close(&first);
+    (void)https_exchange(leader->port, https_client(NULL),
+                         "GET /livez" LAST_HEADERS);
+    (void)http_pair_follow(f, address);
+    f->http->leader_wait_ms = 0;
+    (void)snprintf(pattern, sizeof(pattern),
+                   "*not-executed*%s: *unknown ca*rejects our certificate*",
+                   address);
+    assert_like(https_exchange(f->port, client, put_a), pattern);
+    assert_like(https_last_warning(), pattern + strlen("*not-executed"));
+    certificates_free(client);
+}
+
 /* ---- Reusing connections ------------------------------------------------- */
 
 enum { AN_HOUR_MS = 3600 * 1000 };

@@ -1,0 +1,139 @@
+/* SPDX-License-Identifier: MIT
+ *
+ * tls_check.c - checks the dates, the chain and the name of our certificate. */
+#include "http/https/tls_check.h"
+
+#include <openssl/err.h>
+#include <openssl/x509v3.h>
+#include <stdio.h>
+#include <time.h>
+
+#include "http/https/tls_session.h"
+
+/* Adds a fault. The message describes only the first one. */
+static void add_fault(struct certificate_status *status,
+                      enum certificate_fault fault, const struct pem_file *file,
+                      const char *cause)
+{
+    if (status->faults == 0) {
+        (void)pem_file_fail(file, cause, status->problem);
+    }
+    status->faults |= (unsigned)fault;
+}
+
+static uint64_t expiry_s(const X509 *certificate)
+{
+    const struct tm epoch = {.tm_year = 70, .tm_mday = 1};
+    struct tm expiry;
+    int days = 0, seconds = 0;
+
+    if (!ASN1_TIME_to_tm(X509_get0_notAfter(certificate), &expiry) ||
+        !OPENSSL_gmtime_diff(&days, &seconds, &epoch, &expiry) || days < 0 ||
+        seconds < 0) {
+        return 0;
+    }
+    return (uint64_t)days * 24 * 3600 + (uint64_t)seconds;
+}
+
+/* Even a failed verification leaves the part of the chain that it has built. */
+static void note_first_expiry(const X509_STORE_CTX *check,
+                              struct certificate_status *status)
+{
+    const STACK_OF(X509) *chain = X509_STORE_CTX_get0_chain(check);
+
+    for (int i = 0; i < sk_X509_num(chain); i++) {
+        const uint64_t next = expiry_s(sk_X509_value(chain, i));
+
+        status->expiry_s = next < status->expiry_s ? next : status->expiry_s;
+    }
+}
+
+static void add_chain_fault(const X509_STORE_CTX *check,
+                            const struct pem_file *file,
+                            struct certificate_status *status)
+{
+    const int error = X509_STORE_CTX_get_error(check);
+    const X509 *culprit = X509_STORE_CTX_get_current_cert(check);
+    char subject[100] = "", cause[250];
+
+    if (culprit != NULL) {
+        /* This escapes every byte that is not printable ASCII. */
+        (void)X509_NAME_oneline(X509_get_subject_name(culprit), subject,
+                                sizeof(subject));
+    }
+    (void)snprintf(cause, sizeof(cause),
+                   "the certificate chain fails verification at %s: %s",
+                   subject, X509_verify_cert_error_string(error));
+    add_fault(status,
+              error == X509_V_ERR_CERT_HAS_EXPIRED ? CERTIFICATE_EXPIRED
+                                                   : CERTIFICATE_UNTRUSTED,
+              file, cause);
+}
+
+/* Verifies the chain with the settings that a handshake uses. `purpose` is
+ * "ssl_server" or "ssl_client". */
+static void check_chain(SSL_CTX *own, const SSL_CTX *trusting,
+                        const char *purpose,
+                        const struct certificate_files *files,
+                        struct certificate_status *status)
+{
+    const struct pem_file file = {.path = files->certificate};
+    X509_STORE_CTX *check = X509_STORE_CTX_new();
+    STACK_OF(X509) *intermediates = NULL;
+
+    (void)SSL_CTX_get0_chain_certs(own, &intermediates);
+    if (check != NULL &&
+        X509_STORE_CTX_init(check, SSL_CTX_get_cert_store(trusting),
+                            SSL_CTX_get0_certificate(own),
+                            intermediates) == 1 &&
+        X509_STORE_CTX_set_default(check, purpose) == 1) {
+        X509_VERIFY_PARAM_set_auth_level(X509_STORE_CTX_get0_param(check),
+                                         SSL_CTX_get_security_level(trusting));
+        if (X509_verify_cert(check) != 1 && files->host != NULL) {
+            add_chain_fault(check, &file, status);
+        }
+        note_first_expiry(check, status);
+    }
+    X509_STORE_CTX_free(check);
+}
+
+static bool names_host(X509 *certificate, const char *host)
+{
+    enum { NOT_AN_IP_ADDRESS = -2 };
+    const int result = X509_check_ip_asc(certificate, host, 0);
+
+    return result == NOT_AN_IP_ADDRESS
+               ? X509_check_host(certificate, host, 0, TLS_HOST_FLAGS, NULL) ==
+                     1
+               : result == 1;
+}
+
+void tls_check(SSL_CTX *own, const SSL_CTX *trusting,
+               const struct certificate_files *files,
+               struct certificate_status *status)
+{
+    const struct pem_file file = {.path = files->certificate};
+    X509 *certificate = SSL_CTX_get0_certificate(own);
+    char cause[250];
+
+    *status = (struct certificate_status){0};
+    if (certificate == NULL) {
+        return;
+    }
+    status->expiry_s = expiry_s(certificate);
+    if (!tls_context_is_current(own, &file, status->problem)) {
+        status->faults = CERTIFICATE_EXPIRED;
+    }
+    check_chain(own, trusting, "ssl_server", files, status);
+    if (files->verifies_clients) {
+        check_chain(own, trusting, "ssl_client", files, status);
+    }
+    if (files->host != NULL && !names_host(certificate, files->host)) {
+        (void)snprintf(cause, sizeof(cause),
+                       "the certificate's subject alternative names lack "
+                       "%.128s, the host of the advertised HTTP address",
+                       files->host);
+        add_fault(status, CERTIFICATE_MISNAMED, &file, cause);
+    }
+    ERR_clear_error();
+}

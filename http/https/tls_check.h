@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: MIT
+ *
+ * tls_check.h - checks a server's own certificate as the other servers will
+ * when they connect to it. They are assumed to trust the same authorities. Only
+ * certificates.c includes this header. Any thread may call this function. */
+#ifndef HTTP_HTTPS_TLS_CHECK_H
+#define HTTP_HTTPS_TLS_CHECK_H
+
+#include "http/https/tls_context.h"
+
+/* Checks the certificate of the context `own` against the authorities of the
+ * context `trusting`, at the current time. Both were made from `files`, though
+ * perhaps from different contents. If files->host is NULL, only the
+ * certificate's own period of validity can be at fault. */
+void tls_check(SSL_CTX *own, const SSL_CTX *trusting,
+               const struct certificate_files *files,
+               struct certificate_status *status);
+
+#endif
