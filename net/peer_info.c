@@ -104,6 +104,11 @@ void net_set_disk_full(struct net *net, bool disk_full)
     net->disk_full = disk_full;
 }
 
+void net_set_offers_to_lead(struct net *net, bool offers)
+{
+    net->offers_to_lead = offers;
+}
+
 /* Returns the connection that a member has opened to us, or NULL if there is
  * none. */
 static const struct net_connection *inbound_from(const struct net *net,
@@ -127,7 +132,7 @@ bool net_is_connected_both_ways(const struct net *net, raft_server_id server_id)
 }
 
 /* Returns the applied index that a member last reported, or 0 if there is none.
- * The top bit (FRAME_DISK_FULL) is set if the member's disk is full. */
+ * The top two bits are FRAME_DISK_FULL and FRAME_OFFERS_TO_LEAD. */
 static uint64_t last_applied_report(const struct net *net,
                                     raft_server_id server_id)
 {
@@ -139,12 +144,18 @@ static uint64_t last_applied_report(const struct net *net,
 
 raft_index net_applied_of(const struct net *net, raft_server_id server_id)
 {
-    return last_applied_report(net, server_id) & ~FRAME_DISK_FULL;
+    return last_applied_report(net, server_id) &
+           ~(FRAME_DISK_FULL | FRAME_OFFERS_TO_LEAD);
 }
 
 bool net_is_disk_full(const struct net *net, raft_server_id server_id)
 {
     return (last_applied_report(net, server_id) & FRAME_DISK_FULL) != 0;
+}
+
+bool net_offers_to_lead(const struct net *net, raft_server_id server_id)
+{
+    return (last_applied_report(net, server_id) & FRAME_OFFERS_TO_LEAD) != 0;
 }
 
 uint16_t net_protocol_version_of(const struct net *net,
