@@ -121,6 +121,7 @@ int raftd_run(struct raftd *raftd)
     /* Shutdown destroys the network layer, so the signal handler must stop
      * using it. */
     net_to_wake = NULL;
+    raftd->server.stop_requested = true;
     log_event(LOG_INFO, "stopping");
     return raftd_stop(raftd);
 }

@@ -20,6 +20,52 @@ issue_certificate() { # name, issuer, subject alternative names
         2>"$work/said" || fail "openssl: $(<"$work/said")"
 }
 
+# Signs $work/NAME.pem again, so that it expires at the given time.
+set_expiry() { # name, seconds since 1970
+    local end issuer
+    end=$(date -u -d "@$2" +%y%m%d%H%M%SZ 2>/dev/null || date -u -r "$2" +%y%m%d%H%M%SZ)
+    issuer=$(openssl x509 -in "$work/$1.pem" -noout -issuer -nameopt compat)
+    issuer=${issuer##*=}
+    printf '%s\n' '[ca]' default_ca=test '[test]' database=index new_certs_dir=. \
+        rand_serial=yes default_md=sha256 copy_extensions=copy policy=names \
+        '[names]' commonName=supplied >"$work/ca.cnf"
+    (
+        cd "$work" && : >index &&
+            openssl x509 -x509toreq -copy_extensions copy -in "$1.pem" -signkey "$1.key" \
+                -out request &&
+            openssl ca -batch -notext -config ca.cnf -cert "$issuer.pem" \
+                -keyfile "$issuer.key" -in request -startdate 200101000000Z -enddate "$end" \
+                -out signed && mv signed "$1.pem"
+    ) 2>"$work/said" || fail "openssl: $(<"$work/said")"
+}
+
+# Succeeds if the nodes use certificates that expire at the given time.
+have_expiry() { # seconds since 1970, nodes
+    local i
+    for i in "${@:2}"; do
+        request --insecure "http://${http[i]}/metrics"
+        [[ $body == *"expiry_timestamp_seconds $1"* ]] || return 1
+    done
+}
+
+is_past() { (($(date +%s) > $1)); } # seconds since 1970
+
+# Makes the certificates of running nodes, $work/nodeN.pem, expire at the same moment, and
+# waits for it. A server loads no expired certificate, so a slow one needs a longer life.
+expire_certificates() { # nodes
+    local i end life
+    for life in 3 10 60; do
+        end=$(($(date +%s) + life))
+        for i; do set_expiry "node$i" "$end"; done
+        wait_until $((life + 10)) is_past "$end" || fail "the clock stands still"
+        ! have_expiry "$end" "$@" || return 0
+    done
+    fail "nodes $* do not load their short-lived certificates"
+}
+
+# Prints how often a leader has handed over because of its certificate.
+count_handovers() { cat "${log[@]}" | grep -c 'to a server with a usable certificate' || true; }
+
 # Sets ${tls_flags[@]} to the raftd flags for serving the certificate NAME and trusting
 # $work/ca.pem.
 use_certificate() { # name

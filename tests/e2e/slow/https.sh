@@ -96,10 +96,9 @@ wait_until 10 has_logged 1 'reload failed.*node1.pem: the file has no certificat
     fail "a broken certificate is not logged"
 write_through_every_node "with a broken file"
 issue_certificate node1 ca DNS:elsewhere
-rejects_the_name() {
-    ! try_raftctl member && [[ $output == *'certificate rejected: IP address mismatch'* ]]
-}
-wait_until 10 rejects_the_name || fail "a certificate for another name is not rejected: $output"
+wait_until 10 has_logged 1 "reload failed.*node1.pem: .*names lack $host" ||
+    fail "a certificate for another name is not refused"
+write_through_every_node "with a renewal for another name"
 issue_certificate node1 ca "IP:$host"
 write_through_every_node "with a renewed certificate"
 
