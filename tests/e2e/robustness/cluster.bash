@@ -7,7 +7,6 @@
 
 # network.bash changes these for a run over HTTPS.
 ca_file=''      # the CA certificate that the clients trust
-tls_flags=()          # the servers' flags for HTTPS
 namespace_of=() # for each server, a process in its network namespace
 
 # ---- The clients --------------------------------------------------------------
@@ -123,7 +122,9 @@ start() { # server
     local i=$1 flags=(--lab) enter=() clock=$((RANDOM % 2 ? 955 : 1045))
     local range=${election_timeouts[RANDOM % ${#election_timeouts[@]}]}
     longest_timeout[i]=${range#*-}
-    [[ $mode == lab ]] || flags=(--secrets "$work/secrets$i" "${tls_flags[@]}")
+    [[ $mode == lab ]] || flags=(--secrets "$work/secrets$i")
+    [[ -z $ca_file ]] || flags+=(--tls-cert "$work/node$i.pem" --tls-key "$work/node$i.key"
+        --tls-ca "$work/trusted.pem")
     [[ -z ${namespace_of[i]:-} ]] || enter=(nsenter --net --target "${namespace_of[i]}")
     LD_PRELOAD=$(cd "$B" && pwd)/faults.so FAULTS_SERVER=$i FAULTS_CLOCK=$clock "${enter[@]}" \
         "$RAFTD" -id "node$i" -haddr "server$i:${http[i]##*:}" -raddr "${raft[i]}" \

@@ -7,6 +7,7 @@
 # where the clients run. All of it disappears with the test's processes.
 # shellcheck source-path=SCRIPTDIR
 . "$(dirname "$0")/../lib/https.bash"
+. "$(dirname "$0")/certificates.bash"
 
 export FAULTS_IPV6_PREFIX=fd00:7af7:: # followed by the server's number
 
@@ -28,7 +29,7 @@ create_namespace() { # server
 
 # Call this after prepare_servers.
 create_network() {
-    local i names='' kept=()
+    local i kept=()
     [[ -z $(ip address show up) ]] || fail "this network namespace is not empty"
     ip link set lo up
     ip link add switch type bridge mcast_snooping 0
@@ -37,12 +38,9 @@ create_network() {
     for i in 1 2 3; do
         create_namespace "$i"
         http[i]="[$FAULTS_IPV6_PREFIX$i]:${http[i]##*:}"
-        names+=${names:+,}DNS:server$i,IP:$FAULTS_IPV6_PREFIX$i
     done
-    issue_certificate ca
-    issue_certificate servers ca "$names"
-    use_certificate servers
-    ca_file=$work/ca.pem scheme=https curl_flags=(--cacert "$work/ca.pem")
+    create_certificates
+    scheme=https curl_flags=(--cacert "$ca_file")
 
     # This run needs --secrets, which cannot be combined with --lab. So drop the one
     # fault that needs --lab.
@@ -55,6 +53,16 @@ create_network() {
     python3 "$(dirname "$0")/capture.py" link1 link2 link3 >"$work/capture" &
     capture=$!
     wait_until 10 test -s "$work/capture" || fail "the capture does not start"
+}
+
+# The relay falls back to poll() if it cannot use epoll, and would then escape the
+# network faults.
+check_poller() {
+    local i
+    for i in 1 2 3; do
+        [[ -n $(find "/proc/${pid[i]}/fd" -lname '*eventpoll*' 2>/dev/null) ]] ||
+            fail "server $i does not use epoll"
+    done
 }
 
 check_capture() {

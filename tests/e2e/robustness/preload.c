@@ -362,31 +362,44 @@ int select(int count, fd_set *readable, fd_set *writable, fd_set *except,
     return REAL(select)(count, readable, writable, except, timeout);
 }
 
-/* Makes the HTTPS relay use poll() instead of epoll (http/https/poller.h), so
- * that poll_many() can delay its input. */
-int epoll_create1(int flags)
+/* Like must_wait(), for a socket that is known to have input. A slow link's
+ * delay begins when that input is first seen. */
+static bool must_hold_input(int fd)
 {
-    (void)flags;
-    errno = ENOSYS;
-    return -1;
+    static _Atomic bool is_held[FD_SETSIZE];
+    const char link = link_of(fd);
+
+    if (link == NO_FAULT) {
+        return false;
+    }
+    if (link == LINK_SLOW && !is_held[fd]) {
+        next_read_ns[fd] = now_ns() + (int64_t)SLOW_LINK_MS * NS_PER_MS;
+    }
+    is_held[fd] = must_wait(fd);
+    return is_held[fd];
 }
 
-/* Does for poll() what select() above does. It serves the thread that relays
- * HTTPS connections (http/https/relay.h), which polls many sockets. */
-static int poll_many(struct pollfd *fds, nfds_t count, int timeout_ms)
+/* The thread that relays HTTPS connections waits with epoll, and identifies
+ * each socket by its descriptor (http/https/poller.c). Hide the input that must
+ * not be delivered yet. epoll reports it again in the next call. */
+int epoll_wait(int epoll, struct epoll_event *events, int max, int timeout_ms)
 {
-    for (nfds_t i = 0; i < count; i++) {
-        if (fds[i].events == POLLIN && must_wait(fds[i].fd)) {
-            fds[i].fd = -2 - fds[i].fd; /* poll() ignores negative fds */
-            timeout_ms = timeout_ms == 0 ? 0 : RECHECK_MS;
+    const int count = REAL(epoll_wait)(epoll, events, max, timeout_ms);
+    int kept = 0;
+
+    for (int i = 0; i < count; i++) {
+        if ((events[i].events & EPOLLIN) != 0 &&
+            must_hold_input(events[i].data.fd)) {
+            events[i].events &= EPOLLOUT;
+        }
+        if (events[i].events != 0) {
+            events[kept++] = events[i];
         }
     }
-    const int ready = REAL(poll)(fds, count, timeout_ms);
-
-    for (nfds_t i = 0; i < count; i++) {
-        fds[i].fd = fds[i].fd < -1 ? -2 - fds[i].fd : fds[i].fd;
+    if (count > 0 && kept == 0 && timeout_ms != 0) {
+        pause_for(1); /* or the thread would spin */
     }
-    return ready;
+    return count < 0 ? count : kept;
 }
 
 /* An HTTP worker polls a single socket. The link is checked after the real
@@ -394,7 +407,7 @@ static int poll_many(struct pollfd *fds, nfds_t count, int timeout_ms)
 int poll(struct pollfd *fds, nfds_t count, int timeout_ms)
 {
     if (count > 1) {
-        return poll_many(fds, count, timeout_ms);
+        return REAL(poll)(fds, count, timeout_ms);
     }
     const int64_t until_ns = now_ns() + (int64_t)timeout_ms * NS_PER_MS;
     const int ready = REAL(poll)(fds, count, timeout_ms);

@@ -31,6 +31,7 @@ if [[ ${1:-} == linear ]]; then
     shift
 else
     workloads+=(large-values idempotent-writes watchers locks) faults+=("${more_faults[@]}")
+    [[ $NETWORK == loopback ]] || faults+=("${certificate_faults[@]}")
 fi
 [[ -z ${FAULTS:-} ]] || read -r -a faults <<<"$FAULTS"
 until=$((SECONDS + ${1:-0}))
@@ -72,7 +73,7 @@ for ((count = 0; count < ${#faults[@]} || SECONDS < until; count++)); do
 done
 
 wait_until 20 has_enough || true # on failure, the report names the counts that are too low
-[[ $NETWORK == loopback ]] || check_capture
+[[ $NETWORK == loopback ]] || { check_poller && check_capture; }
 end_clients
 explain_history
 echo "$count faults, $(cat "${log[@]}" | grep -c 'became leader') leaders," \
