@@ -17,9 +17,9 @@
  * chunk. Their replies also report the bytes stored, which reveals a lost
  * chunk.
  *
- * Sending one chunk must take less than an election timeout. Heartbeats queue
- * up behind the chunk, so a slower chunk would make the follower start an
- * election.
+ * Heartbeats queue up behind the chunk, so the transport must deliver it, or
+ * report that part of it has arrived, within an election timeout. Otherwise
+ * the follower would start an election.
  *
  * `slot` is the follower's position in config.members.
  */

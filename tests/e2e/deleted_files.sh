@@ -30,7 +30,7 @@ back_up() { # node
 }
 
 timing_flags=(--election-timeout 300-600 --heartbeat 50 --request-timeout 1000)
-start_cluster 3
+start_cluster 3 --lab
 wait_until 10 put_succeeds "$leader" first || fail "no write: $body"
 
 # ---- A follower's log files are deleted ----------------------------------------
@@ -46,8 +46,19 @@ wait_until 10 body_matches "$follower" /metrics \
 
 # ---- The leader's directory is deleted -----------------------------------------
 
+# The leader also cannot reach one follower. The other follower can, and so the two
+# of them are a healthy majority.
 find_leader
 first=$leader
+cut_link() { # from node, to node
+    request -XPUT -d "{\"cut\":[\"node$2\"]}" "http://${http[$1]}/lab"
+    assert_equal "cutting the link" "$status" 200
+}
+cut_link "$first" "$follower"
+cut_link "$follower" "$first"
+# This transfer times out. By then, the leader knows that the follower is silent.
+request -d "{\"to\":\"node$follower\"}" "http://${http[first]}/cluster/transfer"
+assert_matches "a transfer over the cut link" "$status" '5??'
 delete_directory "$first"
 assert_equal "/readyz" "$status" 503
 body_matches "$first" /cluster/why '*the data directory is gone*' || fail "/cluster/why: $body"
