@@ -76,10 +76,11 @@ static int write_first_entry(struct storage *s, const struct raft_entry *first,
         return fail_memory(error);
     }
     record_encode(bytes, &record, first->bytes);
-    record_finish(bytes, s->segment.salt, s->segment.number, s->segment.synced);
-    if (segment_write(&s->disk, &s->segment, bytes, size, s->segment_bytes,
-                      error) == 0) {
-        result = segment_sync(&s->disk, &s->segment, error);
+    record_finish(bytes, s->writer.segment.salt, s->writer.segment.number,
+                  s->writer.segment.synced);
+    if (segment_write(&s->disk, &s->writer.segment, bytes, size,
+                      s->segment_bytes, error) == 0) {
+        result = segment_sync(&s->disk, &s->writer.segment, error);
     }
     free(bytes);
     return result;
@@ -93,7 +94,7 @@ static int check_can_bootstrap(struct storage *s, uint64_t cluster_id,
 {
     if (cluster_id == 0 || first->byte_count > PAYLOAD_BYTES_MAX ||
         first->type < RAFT_ENTRY_NO_OP || first->type > RAFT_LAST_ENTRY_TYPE ||
-        s->is_loaded) {
+        s->shared.is_loaded) {
         return fail_io(error, &s->disk, "", "cannot bootstrap a cluster",
                        EINVAL);
     }
@@ -104,10 +105,10 @@ static int check_can_bootstrap(struct storage *s, uint64_t cluster_id,
         wal_load(s, error) != 0 || term_read(s, error) < 0) {
         return -1;
     }
-    const bool is_used = s->loaded.record_count > 0 || s->current_term != 0 ||
-                         snapshots_found(s);
+    const bool is_used = s->writer.loaded.record_count > 0 ||
+                         s->writer.current_term != 0 || snapshots_found(s);
 
-    loaded_wal_free(&s->loaded);
+    loaded_wal_free(&s->writer.loaded);
     return is_used ? fail_io(error, &s->disk, "log-00000001",
                              "the log already contains entries", EEXIST)
                    : 0;
@@ -286,8 +287,8 @@ int storage_new_cluster_ready(struct storage *s, struct storage_error *error)
     if (storage_check(s, error) != 0) {
         return -1;
     }
-    if (s->state != IDENTITY_FORCING || !s->is_loaded || s->writer_runs ||
-        s->queue.byte_count > 0) {
+    if (s->state != IDENTITY_FORCING || !s->shared.is_loaded ||
+        s->writer_runs || s->shared.queue.byte_count > 0) {
         return fail_io(
             error, &s->disk, "identity",
             "storage_new_cluster_ready() was called before the new cluster was "

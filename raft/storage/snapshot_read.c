@@ -33,7 +33,7 @@ struct disk snapshot_disk(const struct storage *s)
 raft_index snapshot_newest(struct storage *s)
 {
     (void)pthread_mutex_lock(&s->mutex);
-    const raft_index index = s->snapshot_index;
+    const raft_index index = s->shared.snapshot_index;
 
     (void)pthread_mutex_unlock(&s->mutex);
     return index;
@@ -45,8 +45,8 @@ static bool borrow_lock_file(struct storage *s,
                              struct snapshot_file_reader *reader)
 {
     (void)pthread_mutex_lock(&s->mutex);
-    if (s->snapshot_is_in_lock) {
-        s->lock_reader_count++;
+    if (s->shared.snapshot_is_in_lock) {
+        s->shared.lock_reader_count++;
         reader->lock_of = s;
         reader->file = s->lock;
         reader->is_borrowed = true;
@@ -185,7 +185,7 @@ void snapshot_file_close(struct snapshot_file_reader *reader)
     }
     if (reader->lock_of != NULL) {
         (void)pthread_mutex_lock(&reader->lock_of->mutex);
-        reader->lock_of->lock_reader_count--;
+        reader->lock_of->shared.lock_reader_count--;
         (void)pthread_mutex_unlock(&reader->lock_of->mutex);
     }
     if (!reader->is_borrowed) {

@@ -20,7 +20,8 @@ static bool has_obsolete(const struct storage *s)
 {
     /* Once the directory counts as gone, snapshots are no longer durable. Keep
      * whatever may be left of the log. */
-    return s->closed.count > 0 && s->closed.at[0].until <= s->compact_through &&
+    return s->shared.closed.count > 0 &&
+           s->shared.closed.at[0].until <= s->shared.compact_through &&
            !atomic_load(&s->is_gone);
 }
 
@@ -37,11 +38,11 @@ bool storage_has_obsolete_segment(struct storage *s)
 static uint32_t begin_deletion(struct storage *s)
 {
     (void)pthread_mutex_lock(&s->mutex);
-    const uint32_t number = has_obsolete(s) ? s->closed.at[0].number : 0;
+    const uint32_t number = has_obsolete(s) ? s->shared.closed.at[0].number : 0;
 
     /* Tell scrub.c first, or it would take the deletion for damage. */
-    if (number != 0 && s->durable.first_segment <= number) {
-        s->durable.first_segment = number + 1;
+    if (number != 0 && s->shared.durable.first_segment <= number) {
+        s->shared.durable.first_segment = number + 1;
     }
     (void)pthread_mutex_unlock(&s->mutex);
     return number;
@@ -49,7 +50,7 @@ static uint32_t begin_deletion(struct storage *s)
 
 static void forget_oldest(struct storage *s)
 {
-    struct closed_segments *list = &s->closed;
+    struct closed_segments *list = &s->shared.closed;
 
     (void)pthread_mutex_lock(&s->mutex);
     list->byte_count -= list->at[0].byte_count;
