@@ -1,5 +1,5 @@
 name: release
-# Pushing a tag such as v0.3.0 creates a GitHub release with the Debian packages, the
+# Pushing a tag such as v0.4.0 creates a GitHub release with the Debian packages, the
 # source archive and page.html.
 # This workflow has never been run, so a failure may be a bug in the workflow itself.
 # tests/e2e/package/release.sh tests its last three commands, with a mock of gh.
