@@ -86,8 +86,10 @@ static void track_catching_up(struct server *server)
         /* The others may be committing entries without us. */
         start_catching_up(server);
     } else if (last->ready_once && raft->role == RAFT_LEADER) {
+        /* A leader has every committed entry (section 5.4). Only a server that
+         * has never been ready must also apply them first. */
         last->is_behind = false;
-    } else if ((last->is_behind || !last->ready_once) && is_caught_up(server)) {
+    } else if (is_caught_up(server)) {
         last->is_behind = false;
         last->ready_once = true;
     }
