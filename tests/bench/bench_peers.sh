@@ -6,7 +6,7 @@
 # all. The result is a set of tables and a chart; docs/benchmarks.md has the method.
 #
 # Environment, with defaults:
-#   BENCH_SECONDS      2                duration of each load
+#   BENCH_SECONDS      5                duration of each load
 #   BENCH_ROUNDS       5                how often the systems take turns
 #   BENCH_CONNECTIONS  "1 16 64 256"    numbers of requests in flight
 #   BENCH_DELAYS       "2 10"           milliseconds added to each fsync (slow disks)
@@ -30,7 +30,7 @@ fi
 # shellcheck source=tests/bench/systems.sh
 . tests/bench/systems.sh
 
-seconds=${BENCH_SECONDS:-2}
+seconds=${BENCH_SECONDS:-5}
 long_seconds=${BENCH_LONG_SECONDS:-30}
 rounds=${BENCH_ROUNDS:-5}
 read -ra in_flight_counts <<<"${BENCH_CONNECTIONS:-1 16 64 256}"
