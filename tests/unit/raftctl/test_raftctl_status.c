@@ -2,6 +2,7 @@
  *
  * test_raftctl_status.c - tests which problems `raftctl status` finds in a
  * cluster of three mock servers, of which node1 is the leader. */
+#include <civetweb.h>
 #include <fnmatch.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -110,5 +111,55 @@ HTTP_TEST(status_check_fails_if_a_member_is_not_ready_or_lacks_a_link, f)
         expect_status(server, "--check", rows[i].status, rows[i].output);
     }
     http_fixture_stop(nodes[1]);
+    http_fixture_stop(nodes[2]);
+}
+
+/* A member that closes the connection when it gets a request for this path. */
+static const char *_Atomic dropped_path;
+static int dropping_port;
+
+static int respond_unless_dropped(struct mg_connection *connection)
+{
+    static const char body[] = "{\"data\":{\"state\":\"Follower\"}}";
+
+    if (strcmp(mg_get_request_info(connection)->local_uri, dropped_path) != 0) {
+        mg_printf(connection,
+                  "HTTP/1.1 200 OK\r\nContent-Length: %zu\r\n\r\n%s",
+                  strlen(body), body);
+    }
+    return 1;
+}
+
+static void move_node2_to_dropping_port(struct server_status *view)
+{
+    (void)snprintf(view->member_http[1], sizeof(view->member_http[1]),
+                   "127.0.0.1:%d", dropping_port);
+}
+
+HTTP_TEST(status_check_fails_if_a_member_does_not_answer_a_health_request, f)
+{
+    const char *options[] = {"listening_ports", "127.0.0.1:0", "num_threads",
+                             "2", NULL};
+    const struct mg_callbacks callbacks = {.begin_request =
+                                               respond_unless_dropped};
+    struct mg_context *member = mg_start(&callbacks, NULL, options);
+    struct http_fixture *const nodes[] = {
+        f, f, http_fixture_start(&(struct http_settings){0})};
+    struct mg_server_port listener;
+    char server[64];
+
+    assert_int_equal(mg_get_server_ports(member, 1, &listener), 1);
+    dropping_port = listener.port;
+    (void)snprintf(server, sizeof(server), ":%d", f->port);
+    publish_member(nodes, 0, move_node2_to_dropping_port);
+    publish_member(nodes, 2, NULL);
+
+    dropped_path = "/readyz";
+    expect_status(server, "--check", CTL_FAILED,
+                  "*-  not ready: no response to GET /readyz\nnode3 *-\n");
+    dropped_path = "/metrics";
+    expect_status(server, "--check", CTL_FAILED,
+                  "*-  GET /metrics failed\nnode3 *-\n");
+    mg_stop(member);
     http_fixture_stop(nodes[2]);
 }
