@@ -105,11 +105,12 @@ NET_TEST(peer_first_seen_at_a_wrong_address_can_connect_at_the_right_address)
     for (raft_server_id expected_id = 0; expected_id <= 1; expected_id++) {
         struct net_target targets[2] = {{.server_id = expected_id},
                                         {.server_id = 2}};
+        /* Open both at once, so that the system gives them different ports. */
         test_peer_open(a, 1, CLUSTER);
-        test_peer_close(a);
-        a->hello_count = 0;
         move_to(b, "");
         test_peer_open(b, 2, CLUSTER);
+        test_peer_close(a);
+        a->hello_count = 0;
         memcpy(targets[0].address, a->listen, sizeof(a->listen));
         memcpy(targets[1].address, b->listen, sizeof(b->listen));
         test_peer_close(b);
