@@ -37,7 +37,7 @@ static raft_index lock_all(struct kv *kv, int sessions, bool deletes_keys)
 
     for (int i = 0; i < KEYS; i++) {
         const uint64_t id = FIRST_SESSION + (uint64_t)(i % sessions);
-        char key[8];
+        char key[16];
 
         (void)snprintf(key, sizeof(key), "k%04d", i);
         if (i < sessions) {
