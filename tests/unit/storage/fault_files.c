@@ -119,8 +119,14 @@ void fault_change_apply(struct fault_names *names,
 struct fault_files *fault_files_create(uint64_t seed)
 {
     struct fault_files *f = abort_if_null(calloc(1, sizeof(*f)));
+    pthread_mutexattr_t recursive;
 
-    (void)pthread_mutex_init(&f->mutex, NULL);
+    /* The mutex is recursive so that a callback of list(), which runs with the
+     * disk locked, can inspect the files. */
+    (void)pthread_mutexattr_init(&recursive);
+    (void)pthread_mutexattr_settype(&recursive, PTHREAD_MUTEX_RECURSIVE);
+    (void)pthread_mutex_init(&f->mutex, &recursive);
+    (void)pthread_mutexattr_destroy(&recursive);
     f->ops = fault_ops;
     f->ops.self = f;
     f->random = seed;
@@ -225,6 +231,7 @@ uint64_t fault_files_operations(struct fault_files *f)
     return operations;
 }
 
+/* The caller holds f->mutex. */
 static struct fault_inode *inode_named(struct fault_files *f, const char *name)
 {
     const struct fault_name *found = fault_find(&f->now, name);
@@ -234,23 +241,32 @@ static struct fault_inode *inode_named(struct fault_files *f, const char *name)
 
 int64_t fault_files_size(struct fault_files *f, const char *name)
 {
+    (void)pthread_mutex_lock(&f->mutex);
     const struct fault_inode *inode = inode_named(f, name);
+    const int64_t size = inode == NULL ? -1 : (int64_t)inode->size;
 
-    return inode == NULL ? -1 : (int64_t)inode->size;
+    (void)pthread_mutex_unlock(&f->mutex);
+    return size;
 }
 
 uint8_t fault_files_byte(struct fault_files *f, const char *name, size_t offset)
 {
-    return inode_named(f, name)->now[offset];
+    (void)pthread_mutex_lock(&f->mutex);
+    const uint8_t byte = inode_named(f, name)->now[offset];
+
+    (void)pthread_mutex_unlock(&f->mutex);
+    return byte;
 }
 
 void fault_files_flip(struct fault_files *f, const char *name, size_t offset,
                       uint8_t bits)
 {
+    (void)pthread_mutex_lock(&f->mutex);
     struct fault_inode *inode = inode_named(f, name);
 
     inode->now[offset] ^= bits;
     inode->durable[offset] ^= bits;
+    (void)pthread_mutex_unlock(&f->mutex);
 }
 
 void fault_files_get(struct fault_files *f, const char *name, uint8_t *bytes,
@@ -272,23 +288,28 @@ void fault_files_set(struct fault_files *f, const char *name,
 
 void fault_files_shorten(struct fault_files *f, const char *name, size_t size)
 {
+    (void)pthread_mutex_lock(&f->mutex);
     struct fault_inode *inode = inode_named(f, name);
 
     memset(inode->now + size, 0, inode->capacity - size);
     memset(inode->durable + size, 0, inode->capacity - size);
     inode->size = size;
     inode->durable_size = size;
+    (void)pthread_mutex_unlock(&f->mutex);
 }
 
 void fault_files_remove(struct fault_files *f, const char *name)
 {
+    (void)pthread_mutex_lock(&f->mutex);
     fault_unset(&f->now, name);
     fault_unset(&f->durable, name);
+    (void)pthread_mutex_unlock(&f->mutex);
 }
 
 void fault_files_put(struct fault_files *f, const char *name, const void *bytes,
                      size_t count)
 {
+    (void)pthread_mutex_lock(&f->mutex);
     struct fault_inode *inode = fault_inode_create(f);
 
     fault_inode_reserve(inode, count);
@@ -298,4 +319,5 @@ void fault_files_put(struct fault_files *f, const char *name, const void *bytes,
     inode->durable_size = count;
     fault_set(&f->now, name, inode);
     fault_set(&f->durable, name, inode);
+    (void)pthread_mutex_unlock(&f->mutex);
 }
