@@ -6,11 +6,12 @@
 PAPER = $(patsubst %,$(B)/raft/paper/section%.o,5 6 7 8)
 PAPER_SUPPORT = $(B)/raft/paper/print.o $(addprefix $(B)/tests/unit/,paper/expect.o common/main.o)
 PAPER_RULES = $(B)/tests/unit/paper/harness.o $(PAPER_SUPPORT)
-PAPER_RANDOM = $(addprefix $(B)/tests/unit/paper/,test_paper_random.o cluster.o checker.o) \
-	$(PAPER_SUPPORT)
+PAPER_RANDOM = $(B)/tests/unit/paper/cluster.o \
+	$(patsubst %.c,$(B)/%.o,$(wildcard tests/unit/paper/checker*.c)) $(PAPER_SUPPORT)
 PAPER_RULE_SOURCES = $(sort $(wildcard tests/unit/paper/test_paper_section*.c))
 PAPER_RULE_TESTS = $(PAPER_RULE_SOURCES:tests/unit/%.c=$(B)/tests/%)
-PAPER_TESTS = $(PAPER_RULE_TESTS) $(B)/tests/paper/test_paper_random
+PAPER_RANDOM_TESTS = $(addprefix $(B)/tests/paper/test_paper_,random majority)
+PAPER_TESTS = $(PAPER_RULE_TESTS) $(PAPER_RANDOM_TESTS)
 
 ifeq ($(wildcard raft/paper/section5.c),)
 paper check-paper:
@@ -26,7 +27,7 @@ $(B)/paper: $(B)/raft/paper/demo.o $(B)/raft/paper/print.o $(PAPER)
 	$(LINK) $^ $(LDLIBS)
 
 $(PAPER_RULE_TESTS): $(PAPER_RULES)
-$(B)/tests/paper/test_paper_random: $(PAPER_RANDOM)
+$(PAPER_RANDOM_TESTS): $(PAPER_RANDOM)
 $(PAPER_TESTS): $(B)/tests/%: $(B)/tests/unit/%.o $(PAPER)
 	@mkdir -p $(@D)
 	$(call SAY,LINK)

@@ -52,6 +52,12 @@ extend fails '^Section 7 passes' 'FAIL  cl5_' 'never ends'
 solve ''
 touch "$lab/raft/figure2/figure2.c" # a newer lab 0 must not replace the student's work
 extend passes '^Section 8 passes'
+! grep '^Note: ' "$work/output" || fail "our solution gets a note"
+
+# This solution leaves out the optional steps.
+cp tests/unit/paper/solutions/independent.c "$extended"
+rm -rf "$lab/build/raft/paper/extended.o" "$lab/build/tests/paper"
+extend passes '^Note: your non-voting members' '^Note: your servers ignore' 'whole paper'
 
 rm -rf "$work"
 echo "check-extend: make extend leads from lab 0 to section 8"
