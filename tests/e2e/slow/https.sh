@@ -102,4 +102,13 @@ write_through_every_node "with a renewal for another name"
 issue_certificate node1 ca "IP:$host"
 write_through_every_node "with a renewed certificate"
 
+# ---- A single server has no peers that could reject a renewal ----------------------
+issue_certificate node5 ca "IP:$host"
+use_certificate node5
+start_uninitialized 5 --bootstrap "${tls_flags[@]}"
+wait_until 10 is_up 5 || fail "node 5 is not up"
+issue_certificate node5 ca DNS:elsewhere
+wait_until 10 has_logged 5 'reloaded the certificates' ||
+    fail "a single server refuses a certificate for another name"
+
 finish

@@ -144,6 +144,24 @@ TEST(renewal_with_a_new_fault_is_refused)
     certificates_free(https);
 }
 
+TEST(only_member_refuses_a_renewal_only_if_its_chain_has_expired)
+{
+    const int64_t first_s = soon();
+
+    pki_issue("dead", &(struct pki_certificate){.not_before_s = 1,
+                                                .not_after_s = YEAR_2001});
+    trust("dead.pem", "ca.pem");
+    issue("ca", "DNS:a", first_s);
+    struct https *https = load_own("a");
+
+    certificates_set_alone(https, true);
+    issue("dead", "DNS:a", first_s + 1);
+    t_u64_eq(reload(https).expiry_s, first_s);
+    issue("other-ca", "DNS:b", first_s + 2);
+    t_u64_eq(reload(https).expiry_s, first_s + 2);
+    certificates_free(https);
+}
+
 TEST(renewal_with_the_same_fault_is_accepted)
 {
     const int64_t first_s = soon();
