@@ -17,10 +17,12 @@
 #include "net/clock.h"
 #include "net/server/joining/clone_id.h"
 
-/* Freezes the clock, so that the client never times out on a slow machine. */
+static _Atomic uint64_t now_ns = NS_PER_S;
+
+/* Only tests move the clock, so that a slow machine causes no timeout. */
 uint64_t net_clock_ns(void)
 {
-    return NS_PER_S;
+    return atomic_load(&now_ns);
 }
 
 static struct join_client join_client;
@@ -287,6 +289,21 @@ TEST_AROUND(malformed_and_oversized_responses_are_logged_as_failures, set_up,
     assert_reason_ends(2, "status 422");
     assert_reason_has(3, "status 422");
     assert_true(strlen(join_client.reasons[3]) < JOIN_CLIENT_REASON_BYTES);
+}
+
+TEST_AROUND(client_suspects_the_address_after_a_hangup_but_not_after_a_timeout,
+            set_up, tear_down)
+{
+    assert_int_equal(join_client_start(&join_client), 0);
+    const int unanswered = accept_request();
+
+    atomic_fetch_add(&now_ns, JOIN_CLIENT_TIMEOUT_MS * NS_PER_MS);
+    close(accept_request());
+    stop_and_assert_reason_count(2);
+    close(unanswered);
+    assert_reason_has(0, "timed out");
+    assert_null(strstr(join_client.reasons[0], "address"));
+    assert_reason_has(1, "not its Raft address");
 }
 
 TEST_AROUND(stopping_the_client_does_not_wait_for_a_response, set_up, tear_down)
