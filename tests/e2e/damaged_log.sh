@@ -43,6 +43,7 @@ kill_node 2
 cp "$work/copy2"/* "${directory[2]}"
 run_raftd -haddr "${http[2]}" -raddr "${raft[2]}" "${directory[2]}"
 assert_matches "a start with old files" "$exit_code:$output" "76:*older than the log*"
-assert_matches "the advice" "$output" "*copied while its server was running*copy it again*"
+assert_matches "the advice" "$output" \
+    "*copied while its server was running*copy it again into an empty directory*"
 
 finish
