@@ -4,8 +4,9 @@
 # secure_cluster.sh - runs the commands of "Bootstrap a cluster" in docs/operations.md,
 # and checks the cluster that they create. It needs openssl.
 #
-# Machine i is the folder $work/machine$i, with the address 127.0.0.i. Commands run on
-# machine 1 unless they end with "# on each", and "../outside" is the CA's machine.
+# Machine i is the folder $work/machine$i, with the address 127.0.0.i and a shell of its
+# own. Commands run on machine 1 unless they end with "# on each", and "../outside" is the
+# machine of the CA and of Prometheus.
 # shellcheck source-path=SCRIPTDIR source=../lib/e2e.bash
 . "$(dirname "$0")/../lib/e2e.bash"
 # shellcheck source-path=SCRIPTDIR source=../lib/https.bash
@@ -21,6 +22,7 @@ to_local=(-e 's:/etc/(raftd|cron.d):./etc:g' -e 's:/var/lib/raftd:./lib:g'
 mkdir "$work/outside"
 for i in 1 2 3; do
     mkdir -p "$work/machine$i/"{etc,lib,backups}
+    : >"$work/machine$i/variables"
     host=127.0.0.$i prepare_node "$i"
     to_local+=(-e "s/10[.]0[.]0[.]$i:8081/${http[i]}/g"
         -e "s/10[.]0[.]0[.]$i:9081/${raft[i]}/g" -e "s/10[.]0[.]0[.]$i/127.0.0.$i/g")
@@ -29,6 +31,7 @@ sed -n '/^## Bootstrap a cluster/,/^## /p' docs/operations.md |
     sed -E "${to_local[@]}" -e 's/^   //' >"$work/page"
 unit=$(sed -E "${to_local[@]}" -e '/^EnvironmentFile=/s/=/=. /' -e '/^ExecStart=/s/=/=exec /' \
     -ne 's/^(Environment|EnvironmentFile|ExecStart)=//p' cmd/packaging/debian/raftd@.service)
+metrics_steps=$(sed -n '/^## Metrics/,/^|/p' docs/monitoring.md)
 cd "$work/machine1"
 
 # ---- Stand-ins for system commands, and for the steps that are only described ------
@@ -45,7 +48,7 @@ systemctl() { # enable, --now, unit
 }
 apt-get() { [[ $1 == install ]]; }
 chgrp() { [[ $1 == raftd && -e $2 ]]; }
-install() { # the test does not create the group raftd
+install() { # the test creates no groups
     [[ $1 != -g ]] || shift 2
     command install "$@"
 }
@@ -53,16 +56,30 @@ raftctl() {
     wait_until 20 try_raftctl "$@" || fail "raftctl $*: $output"
 }
 
+# Runs a command in a subshell, which has only the variables that earlier commands have
+# exported on the current machine.
+in_own_shell() { # command
+    if [[ $1 == systemctl* ]]; then # the server must be a child of the test
+        eval "$1"
+        return
+    fi
+    (
+        eval "$(<variables)"
+        eval "$1"
+    )
+    [[ $1 != export* ]] || echo "$1" >>variables
+}
+
 on_command() { # command
     local i
     if [[ $1 != *'# on each' ]]; then
-        eval "$1"
+        in_own_shell "$1"
         return
     fi
     for i in 1 2 3; do
         cd "../machine$i"
         [[ $1 != install* ]] || cp ../outside/{ca.pem,client.*,"node$i".*} .
-        eval "${1//NAME/node$i}"
+        in_own_shell "${1//NAME/node$i}"
     done
     cd ../machine1
 }
@@ -89,12 +106,15 @@ walk_markdown "$work/page"
 
 # ---- The resulting cluster ---------------------------------------------------------
 
+eval "$(<variables)"
 scheme=https
 curl_flags=(--cacert "$RAFTCTL_CA_FILE" --cert "$RAFTCTL_CERT_FILE" --key "$RAFTCTL_KEY_FILE")
 for i in 1 2 3; do
     wait_until 10 is_up "$i" || fail "node $i does not serve HTTPS at its own address"
     request "http://${http[i]}/v1/kv/k"
     assert_equal "no token at node $i" "$(response_header Raft-Error)" invalid_token
+    assert_equal "the addresses that node $i would rejoin" \
+        "$(sed -n 's/^RAFTD_JOIN=//p' "../machine$i/etc/node$i.conf")" "$RAFTCTL_SERVER"
 done
 use_secrets_file "$RAFTD_SECRETS"
 write_through_every_node "the new cluster"
@@ -122,4 +142,13 @@ for i in 1 2 3; do
     scheme=http request "http://${http[i]}/v1/kv/large"
     assert_equal "plain HTTP at node $i" "$(response_header Raft-Error)" https_required
 done
+
+# ---- The group prometheus can read every file that docs/monitoring.md configures ---
+
+cd ../outside
+mkdir prometheus
+touch raftd.token alerts.yml
+eval "$(sed -n '/^ *install -g prometheus /s:/etc/::p' <<<"$metrics_steps")"
+files=$(grep -oE '_files?: [[]?[a-z.]+' <<<"$metrics_steps" | sed 's:.*[[ ]:prometheus/:' | sort)
+assert_equal "the files for Prometheus" "$(find prometheus -type f -perm 640 | sort)" "$files"
 finish
