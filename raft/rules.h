@@ -66,6 +66,7 @@ enum raft_rule_kind {
   X(MB_7,  "Sec6:MB.7",  GUARD, "A leader that is not in C_new steps down once C_new is committed.") \
   X(MB_8,  "Sec6:MB.8",  GUARD, "A server that believes a current leader exists ignores RequestVote, and does not adopt the request's term.") \
   X(MB_9,  "Sec6:MB.9",  ACT,   "The leader removes the learners that a failed or interrupted membership change added. (Not in the paper.)") \
+  X(MB_10, "Sec6:MB.10", GUARD, "A leader sends learners no entries until it has committed an entry of its own term. (Not in the paper.)") \
   X(SN_1,  "Sec7:SN.1",  ACT,   "Once a snapshot is durable, the entries it covers may be deleted. Its last index and term are kept.") \
   X(SN_2,  "Sec7:SN.2",  GUARD, "If a follower needs an entry that has been compacted, the leader sends its snapshot.") \
   X(SN_3,  "Sec7:SN.3",  ACT,   "For the first entry after a snapshot, prev_log_term is the snapshot's last_included_term.") \

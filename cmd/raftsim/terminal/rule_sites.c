@@ -85,6 +85,8 @@ const struct rule_site
         {"raft_disrupts_live_leader", "raft/extensions/check_quorum.c"}},
     [MB_9] = {
         {"remove_learners", "raft/membership_change.c"}},
+    [MB_10] = {
+        {"raft_progress_may_send", "raft/extensions/progress.c"}},
     [SN_1] = {
         {"raft_on_snapshot_taken", "raft/snapshot.c"}},
     [SN_2] = {
