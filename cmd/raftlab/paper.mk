@@ -6,8 +6,8 @@
 PAPER = $(patsubst %,$(B)/raft/paper/section%.o,5 6 7 8)
 PAPER_SUPPORT = $(B)/raft/paper/print.o $(addprefix $(B)/tests/unit/,paper/expect.o common/main.o)
 PAPER_RULES = $(B)/tests/unit/paper/harness.o $(PAPER_SUPPORT)
-PAPER_RANDOM = $(B)/tests/unit/paper/cluster.o \
-	$(patsubst %.c,$(B)/%.o,$(wildcard tests/unit/paper/checker*.c)) $(PAPER_SUPPORT)
+PAPER_RANDOM = $(patsubst %.c,$(B)/%.o,\
+	$(wildcard tests/unit/paper/cluster*.c tests/unit/paper/checker*.c)) $(PAPER_SUPPORT)
 PAPER_RULE_SOURCES = $(sort $(wildcard tests/unit/paper/test_paper_section*.c))
 PAPER_RULE_TESTS = $(PAPER_RULE_SOURCES:tests/unit/%.c=$(B)/tests/%)
 PAPER_RANDOM_TESTS = $(addprefix $(B)/tests/paper/test_paper_,random majority)

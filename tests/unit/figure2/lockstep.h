@@ -38,8 +38,9 @@ void lockstep_start(int seed, int server_count, bool checks);
  * The result is valid until the next call. */
 const struct lockstep_outcomes *lockstep_step(const struct event *event);
 
-/* Returns the state of a server's figure2.c copy. */
+/* Returns the state of a server's figure2.c copy, and what it has saved. */
 const struct server *lockstep_server(int id);
+const struct server *lockstep_disk(int id);
 
 /* Returns the highest command that a server's figure2.c copy has applied since
  * it booted, or 0. */
@@ -49,5 +50,9 @@ int lockstep_highest_applied(int id);
  * probably broken (unless NULL), the last events, and every server's state. */
 void lockstep_fail(const char *rule, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
+
+/* test_figure2_lockstep.c defines this, as subject_recover() of
+ * story/subject.h. */
+void lockstep_recover(int seed, int patience);
 
 #endif

@@ -18,6 +18,7 @@
 
 #include "tests/t.h"
 #include "tests/unit/figure2/lockstep.h"
+#include "tests/unit/figure2/story/hooks.h"
 
 enum {
     MAX_IN_FLIGHT = 512,
@@ -50,6 +51,8 @@ static struct cluster {
     int election_at[MAX_SERVERS + 1];
     int last_command;
 } cluster;
+
+static int recovery_ticks = RECOVERY_TICKS;
 
 static int seed_count(int by_default)
 {
@@ -256,7 +259,7 @@ static bool recovers(void)
     const int last_old_command = cluster.last_command;
     int last_leader = NOBODY;
 
-    for (int i = 0; i < RECOVERY_TICKS; i++) {
+    for (int i = 0; i < recovery_ticks; i++) {
         tick(0);
         if (all_have_applied_beyond(last_old_command)) {
             return true;
@@ -274,13 +277,29 @@ static bool recovers(void)
 
 static void expect_recovery(void)
 {
+    FOR_STORY(
+        story_stage("The faults stop, and each new leader gets a command."));
     if (!recovers()) {
         lockstep_fail(
             NULL, "the cluster stalls: after %d heartbeats without faults, %s",
-            RECOVERY_TICKS / HEARTBEAT_TICKS,
+            recovery_ticks / HEARTBEAT_TICKS,
             find_leader() == NOBODY ? "it has no leader"
                                     : "some server has applied no new command");
     }
+}
+
+void lockstep_recover(int seed, int patience)
+{
+    /* The replayed commands are all lower than last_command. */
+    cluster = (struct cluster){.size = lockstep_disk(1)->server_count,
+                               .senders = FIGURE2_ONLY,
+                               .random_state = (uint64_t)seed,
+                               .last_command = 2 * FAULTY_STEPS};
+    for (int id = 1; id <= cluster.size; id++) {
+        restart_election_timer(id);
+    }
+    recovery_ticks = RECOVERY_TICKS * patience / 100;
+    expect_recovery();
 }
 
 /* ---- Tests --------------------------------------------------------------- */

@@ -28,15 +28,20 @@ void watchdog_feed(void)
     ticks = 0;
 }
 
-__attribute__((constructor)) static void start_watchdog(void)
+void watchdog_start(void)
 {
     const struct sigaction action = {.sa_handler = on_tick,
                                      .sa_flags = SA_RESTART};
     const struct itimerval timer = {.it_interval.tv_usec = TICK_US,
                                     .it_value.tv_usec = TICK_US};
 
+    sigaction(SIGPROF, &action, NULL);
+    setitimer(ITIMER_PROF, &timer, NULL);
+}
+
+__attribute__((constructor)) static void start_if_asked(void)
+{
     if (getenv("FIGURE2_WATCHDOG") != NULL) {
-        sigaction(SIGPROF, &action, NULL);
-        setitimer(ITIMER_PROF, &timer, NULL);
+        watchdog_start();
     }
 }

@@ -2,12 +2,14 @@
  *
  * watchdog.h - ends a test in which figure2.c loops forever.
  *
- * The watchdog runs only if the environment variable FIGURE2_WATCHDOG is set,
- * as it is by the grader of lab 0. It counts CPU time, so a busy machine does
- * not trigger it.
+ * The watchdog starts by itself if the environment variable FIGURE2_WATCHDOG is
+ * set, as it is by the grader of lab 0. It counts CPU time, so a busy machine
+ * does not trigger it.
  */
 #ifndef TESTS_FIGURE2_WATCHDOG_H
 #define TESTS_FIGURE2_WATCHDOG_H
+
+void watchdog_start(void);
 
 /* Reports that the test is making progress. After about 0.15 seconds of CPU
  * time without a call, the process is killed by SIGKILL. */

@@ -1,0 +1,106 @@
+/* SPDX-License-Identifier: MIT
+ *
+ * main.c - the program behind `make story` in lab 0; see docs/story.md. It is
+ * linked with a random test, in place of the tests' usual main().
+ *
+ *     nm -P -t x story | story tell TEST FILE
+ *
+ * runs TEST, and exits with status 1 if it passes. Otherwise it shortens the
+ * failing run, saves it in FILE, and prints the records of text.h.
+ *
+ *     story replay TEST FILE
+ *
+ * plays the saved run in a single process, for a debugger or a sanitizer.
+ */
+#include <string.h>
+#include <unistd.h>
+
+#include "tests/t.h"
+#include "tests/unit/figure2/story/functions.h"
+#include "tests/unit/figure2/story/narrate.h"
+#include "tests/unit/figure2/story/process.h"
+#include "tests/unit/figure2/story/shrink.h"
+
+enum { MAX_TESTS = 32 };
+
+static struct CMUnitTest tests[MAX_TESTS];
+static int test_count;
+static struct trace original;
+
+void t_register_in_file(const char *file, int line,
+                        const struct CMUnitTest *test)
+{
+    (void)file;
+    (void)line;
+    require(test_count < MAX_TESTS, "register so many tests");
+    tests[test_count++] = *test;
+}
+
+static void put_origin(const struct trace *run)
+{
+    put_record("about",
+               "Seed %d fails after %d events. %s The cluster begins as %s%s.",
+               original.setup.seed, original.result.events,
+               run->is_whole_test ? "That run could not be shortened."
+                                  : "This shortened run fails in the same way.",
+               text_of_set((2 << run->setup.server_count) - 2).chars,
+               run->setup.has_snapshot ? ", from a snapshot" : "");
+}
+
+static int tell(const char *path)
+{
+    records = fdopen(dup(STDOUT_FILENO), "w");
+    require(records != NULL, "write the story");
+    setvbuf(records, NULL, _IOLBF, BUFSIZ);
+    functions_init(stdin);
+
+    original.is_whole_test = true;
+    run_in_child(&original);
+    if (recording->result.headline.chars[0] == '\0') {
+        return 1;
+    }
+    run_copy(&original, recording);
+    const struct trace *run = shrink(&original);
+    FILE *file = fopen(path, "wb");
+
+    require(file != NULL && fwrite(run, run_size(run), 1, file) == 1 &&
+                fclose(file) == 0,
+            "save the run");
+    put_origin(run);
+    narrate(run);
+    return 0;
+}
+
+static int replay(const char *path)
+{
+    FILE *file = fopen(path, "rb");
+
+    require(file != NULL, "open the saved run");
+    const size_t size = fread(&original, 1, sizeof(original), file);
+
+    fclose(file);
+    if (size != run_size(&original)) {
+        fprintf(stderr, "%s is not a saved run: run make story again.\n", path);
+        return 2;
+    }
+    run_play(&original);
+    return 0;
+}
+
+int main(int argc, char **argv)
+{
+    for (int i = 0; argc == 4 && i < test_count; i++) {
+        if (strcmp(tests[i].name, argv[2]) != 0) {
+            continue;
+        }
+        run_init(tests[i].test_func);
+        if (strcmp(argv[1], "tell") == 0) {
+            return tell(argv[3]);
+        }
+        if (strcmp(argv[1], "replay") == 0) {
+            return replay(argv[3]);
+        }
+    }
+    fprintf(stderr, "Usage: %s tell|replay TEST FILE\n", argv[0]);
+    return 2;
+}

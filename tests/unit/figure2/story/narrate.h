@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: MIT
+ *
+ * narrate.h - chooses the events of a failing run that a story shows.
+ */
+#ifndef TESTS_STORY_NARRATE_H
+#define TESTS_STORY_NARRATE_H
+
+#include "tests/unit/figure2/story/run.h"
+
+/* Plays the run once more, and writes its records (see text.h). */
+void narrate(const struct trace *run);
+
+/* run.c calls these from its hooks. They act only during narrate(). */
+void narrate_begin(const struct step *step, const struct message *m);
+void narrate_sent(const struct message *m);
+void narrate_end(void);
+void narrate_stage(const char *caption);
+void narrate_failure(const struct server *correct);
+
+#endif

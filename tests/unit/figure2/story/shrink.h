@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: MIT
+ *
+ * shrink.h - makes a failing run as short as it can.
+ */
+#ifndef TESTS_STORY_SHRINK_H
+#define TESTS_STORY_SHRINK_H
+
+#include "tests/unit/figure2/story/run.h"
+
+/* Returns a run that fails in the same way as `original`, or that run itself if
+ * no replay does. The search stops after about 15 seconds of CPU time. */
+const struct trace *shrink(const struct trace *original);
+
+#endif

@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: MIT
+ *
+ * stall.h - says who waits for whom in a cluster that is stuck.
+ */
+#ifndef TESTS_STORY_STALL_H
+#define TESTS_STORY_STALL_H
+
+/* Returns the leader with the highest term, or NOBODY. */
+int stall_leader(void);
+
+/* Call the first a few heartbeats before the second. Only work that has been
+ * outstanding since then counts as stuck. */
+void stall_remember(void);
+void stall_explain(void);
+
+#endif
