@@ -14,6 +14,8 @@
 #ifndef TESTS_PAPER_HARNESS_H
 #define TESTS_PAPER_HARNESS_H
 
+#include <stdio.h>
+
 #include "tests/unit/paper/expect.h"
 
 /* What the mocks have recorded since the server booted. */
@@ -50,6 +52,11 @@ struct snapshot snapshot_of(int index, int term, int x);
 bool has_config(const struct server *s, struct entry entry);
 
 /* ---- Setting up ---- */
+
+/* Begins a test's output with its step of docs/extend.md, and the code that it
+ * examines. */
+#define about(section, step, code) \
+    printf("About: %s (section %d, step %d).\n", code, section, step)
 
 /* Returns a follower of S2 in term 2, which has applied its log up to
  * commit_index. */

@@ -184,8 +184,9 @@ static bool append(struct server *s, struct entry e)
     e.term = s->current_term;
     s->last_index++;
     ENTRY(s->last_index) = e;
-    persist(s);
-    broadcast(s);
+    persist(s); /* our copy of the entry */
+
+    broadcast(s); /* the new entry */
     try_commit(s);
     return true;
 }
@@ -235,7 +236,7 @@ void on_election_timeout(struct server *s)
     s->voted_for = s->id;
     memset(s->vote_from, 0, sizeof s->vote_from);
     s->vote_from[s->id] = true;
-    persist(s);
+    persist(s); /* our own vote */
     reset_election_timer(s);
     for (int i = 1; i <= MAX_SERVERS; i++) {
         struct message m = {.type = REQUEST_VOTE,
@@ -499,11 +500,11 @@ bool on_client_write(struct server *s, int client, int serial, int command)
 
 bool on_client_read(struct server *s, int client, int serial)
 {
-    if (s->role != LEADER) {
+    if (s->role != LEADER) { /* CL_1 */
         return false;
     }
     s->reads[client] = (struct pending_read){serial, ++s->round};
-    broadcast(s);
+    broadcast(s); /* the new round */
     answer_reads(s);
     return true;
 }
