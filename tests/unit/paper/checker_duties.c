@@ -202,7 +202,7 @@ static void check_reads(const struct server *s, struct term_record *record)
             unrecorded |= (s->acked_round[id] < s->round) << id;
         }
     }
-    const bool is_due = waiting != 0 &&
+    const bool is_due = waiting != 0 && s->last_applied == s->last_index &&
                         log_has(s, s->last_applied, s->current_term) &&
                         decides(config_of(s, s->last_index), acked);
     const bool is_late = !is_in_time(&record->read_delay, is_due);
@@ -251,6 +251,10 @@ void check_heartbeat(const struct server *s)
     if (record->has_heard || members_of(s) == SERVER(s->id)) {
         check_commits(s, record);
         check_change(s, record);
+    }
+    /* A read that is waiting when the last follower is removed may be left for
+     * the client to retry. */
+    if (record->has_heard) {
         check_reads(s, record);
     }
     record->has_heard = false;

@@ -17,8 +17,10 @@
 
 /* What a leader has exchanged with one follower. */
 struct exchange {
-    int acked_index, acked_round; /* the highest in any successful reply */
-    int silent_heartbeats;        /* since the latest request */
+    int first_match;       /* match_index just after the election */
+    int acked_index;       /* the highest in any successful reply */
+    int acked_round;       /* that of the latest successful reply */
+    int silent_heartbeats; /* since the latest request */
     /* The latest request, which covers the entries after `prev` up to `end`. */
     int prev, end;
     bool is_snapshot, is_answered;
@@ -29,7 +31,7 @@ struct exchange {
 struct term_record {
     int votes; /* the set of other servers that have voted for it */
     struct exchange with[SERVERS + 1];
-    bool has_heard; /* a successful reply, since its previous heartbeat */
+    bool has_heard; /* a member's success, since its previous heartbeat */
     /* For how many heartbeats in a row each of a leader's duties was due. */
     int commit_delay, change_delay, read_delay;
 };

@@ -62,8 +62,8 @@ void check_delivery(const struct server *s, const struct message *m)
         record->votes |= SERVER(m->from);
     } else if (m->type == APPEND_ENTRIES_REPLY && m->success) {
         raise_to(&record->with[m->from].acked_index, last_covered_by(m));
-        raise_to(&record->with[m->from].acked_round, m->round);
-        record->has_heard = true;
+        record->with[m->from].acked_round = m->round;
+        record->has_heard |= (members_of(s) & SERVER(m->from)) != 0;
     }
 }
 
@@ -314,7 +314,11 @@ static void check_append_entries(const struct server *s,
                "what S%d gets as entry %d is not log[%d]", m->to, prev + 1 + i,
                prev + 1 + i - base);
     }
-    expect(m->leader_commit <= s->commit_index,
+    /* A lower value will do, if the follower may not be able to use more. */
+    expect(m->leader_commit <= s->commit_index &&
+               (m->leader_commit >= s->last_applied ||
+                m->leader_commit >= s->match_index[m->to] ||
+                m->leader_commit >= last_covered_by(m)),
            "a leader sends its commitIndex as leaderCommit (LDR_3)",
            "leaderCommit is %d, not %d", m->leader_commit, s->commit_index);
 }
