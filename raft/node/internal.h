@@ -32,6 +32,9 @@ struct raft_node {
      * fails, it tries again once the disk has been stuck for this many ticks in
      * total. */
     uint64_t next_try_ticks;
+    /* The end of the log when that transfer became due. A follower shows that
+     * its own disk still works by storing this entry. */
+    raft_index handover_index;
     uint64_t time_out_ticks; /* the maximum election timeout, in ticks */
     struct raft_held held;   /* messages waiting for a disk write */
     raft_index apply_next; /* The index of the next committed entry to apply. */
