@@ -36,14 +36,8 @@ struct blocking_read {
 int blocking_query_wait(struct http_request *request,
                         const struct blocking_read *read);
 
-/* Notes whether the server is keeping up with a leader. Runs on the event loop,
- * before `view` is copied to http->raft_headers. */
-void blocking_query_on_status(struct http *http,
-                              const struct server_status *view);
-
-/* Returns true if this server has not kept up with a leader for 3 seconds or
- * ten election timeouts, whichever is longer. Keys may then be changing without
- * its knowledge. Any thread may call this. */
+/* Returns true if this server is out of touch with its cluster, as
+ * net/server/status/health.c defines it. Any thread may call this. */
 bool blocking_query_is_cut_off(const struct http *http, uint64_t now_ns);
 
 /* If this server is cut off, makes the waiting queries fail, except for stale

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT
  *
  * handover.c - decides when a leader with an unusable certificate transfers
- * leadership, and to whom. */
+ * leadership. */
 #include "cmd/raftd/handover.h"
 
 #include "raft/base/numbers.h"
@@ -20,8 +20,7 @@ static void track(uint64_t *since_ms, bool holds, uint64_t now_ms)
     }
 }
 
-raft_server_id handover_step(struct handover *handover,
-                             const struct handover_input *in)
+bool handover_step(struct handover *handover, const struct handover_input *in)
 {
     const uint64_t now_ms = in->now_ms;
     const uint64_t idle_ms = now_ms - handover->attempt_ms;
@@ -32,15 +31,15 @@ raft_server_id handover_step(struct handover *handover,
     track(&handover->leader_since_ms, in->is_unusable && in->is_leader, now_ms);
     if (!is_past_grace(handover->unusable_since_ms, now_ms)) {
         handover->offer_seen_ms = 0;
-        return RAFT_NO_SERVER;
+        return false;
     }
-    if (in->offer_count == 0) {
-        return RAFT_NO_SERVER;
+    if (!in->has_offer) {
+        return false;
     }
     handover->offer_seen_ms = now_ms;
     if (!is_past_grace(handover->leader_since_ms, now_ms) ||
         idle_ms < handover->pause_ms) {
-        return RAFT_NO_SERVER;
+        return false;
     }
     const bool is_retry = handover->attempt_count > 0 &&
                           idle_ms < 2 * (uint64_t)HANDOVER_MAX_PAUSE_MS;
@@ -49,8 +48,8 @@ raft_server_id handover_step(struct handover *handover,
         is_retry ? raft_min(2 * handover->pause_ms, HANDOVER_MAX_PAUSE_MS)
                  : HANDOVER_GRACE_MS;
     handover->attempt_ms = now_ms;
-    /* Take turns, in case one of them cannot win an election. */
-    return in->offers[handover->attempt_count++ % in->offer_count];
+    handover->attempt_count++;
+    return true;
 }
 
 bool handover_has_alternative(const struct handover *handover, uint64_t now_ms)

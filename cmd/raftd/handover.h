@@ -4,10 +4,9 @@
  * certificate. Followers forward some requests to the leader over HTTPS, so
  * such a leader would make those requests fail on every server.
  *
- * A server "offers to lead" if it is ready and its certificate passes its own
- * check, and tells the others so with every PING. Only a server that makes no
- * offer hands over, and only to one that does. Leadership therefore cannot move
- * in circles, and it stays where it is if every certificate is unusable.
+ * Such a server does not offer to lead (net/server/membership/successor.h), and
+ * hands over only to one that does. Leadership therefore cannot move in
+ * circles, and it stays where it is if every certificate is unusable.
  *
  * This module only decides. It does no I/O, and reads no clock. */
 #ifndef RAFTD_HANDOVER_H
@@ -16,8 +15,6 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-
-#include "raft/raft.h"
 
 enum {
     /* How long a server waits before it relies on the others' offers. If all
@@ -31,9 +28,7 @@ enum {
 struct handover_input {
     uint64_t now_ms; /* must not be 0 */
     bool is_unusable, is_leader;
-    /* The other voters that are connected and offer to lead. */
-    raft_server_id offers[RAFT_MAX_SLOTS];
-    size_t offer_count;
+    bool has_offer; /* another voter offers to lead */
 };
 
 /* All zeros is the initial state. */
@@ -46,10 +41,8 @@ struct handover {
     size_t attempt_count;
 };
 
-/* Updates the state. Returns the server to which leadership should be
- * transferred now, or RAFT_NO_SERVER. */
-raft_server_id handover_step(struct handover *handover,
-                             const struct handover_input *in);
+/* Updates the state. Returns true if leadership should be transferred now. */
+bool handover_step(struct handover *handover, const struct handover_input *in);
 
 /* Returns true if our certificate is unusable, and clients have a better server
  * to turn to. The short gap in offers during an election does not count. */

@@ -153,8 +153,8 @@ struct attempt {
  * machine may have frozen.
  *
  * If the request is safe to resend, we stop as soon as there is a new leader.
- * In any case, we stop leader_wait_ms after the old leader has lost its role.
- * That delay gives a live old leader time to learn the outcome and respond. */
+ * Otherwise we wait as long as for an election, which gives a live old leader
+ * time to learn the outcome and respond. */
 static bool should_give_up(void *self)
 {
     struct attempt *attempt = self;
@@ -170,8 +170,7 @@ static bool should_give_up(void *self)
     attempt->lost_ns = attempt->lost_ns == 0 ? now : attempt->lost_ns;
     return (leader_change != NO_LEADER &&
             is_safe_to_resend(attempt->request, attempt->outcome)) ||
-           now - attempt->lost_ns >=
-               attempt->request->http->leader_wait_ms * NS_PER_MS;
+           now >= request_leader_wait_end(attempt->request, attempt->lost_ns);
 }
 
 /* ---- Forwarding one request ---------------------------------------------- */

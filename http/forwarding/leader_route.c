@@ -5,6 +5,8 @@
  */
 #include "http/forwarding/leader_route.h"
 
+#include "raft/base/numbers.h"
+
 /* The largest write that a follower sends over the Raft connection. All of its
  * requests share that connection, so a large one would delay the others. */
 enum { MAX_RAFT_CONNECTION_BYTES = 16 << 10 };
@@ -62,15 +64,32 @@ bool request_is_retried_here(const struct http_request *request)
            !request_was_forwarded(request);
 }
 
+uint64_t request_leader_wait_end(const struct http_request *request,
+                                 uint64_t start_ns)
+{
+    const struct http *http = request->http;
+    const uint64_t timeout_ns = http->settings.election_timeout_ms * NS_PER_MS;
+    /* Allow one election timeout to notice that the leader is gone, and another
+     * for the election, in which the vote may split. A query that has blocked
+     * gets half of the latter, because it will block again at the next server,
+     * and its client may have a lock to renew after that. */
+    const uint64_t failover_ns =
+        timeout_ns + (request->has_blocked ? timeout_ns / 2 : timeout_ns);
+    /* Contact with a new leader does not extend a wait that has begun. */
+    const uint64_t contact_ns =
+        raft_min(atomic_load(&http->in_touch_ns), start_ns);
+
+    return raft_max(start_ns + http->leader_wait_ms * NS_PER_MS,
+                    contact_ns + failover_ns);
+}
+
 void request_start_leader_wait(struct http_request *request)
 {
     /* Leave time for the last attempt. It should report why no leader can be
      * reached, and not a timeout. */
-    const uint64_t latest_ns = request->deadline_ns - 150 * NS_PER_MS;
-    const uint64_t until_ns =
-        net_clock_ns() + request->http->leader_wait_ms * NS_PER_MS;
-
-    request->leader_wait_until_ns = until_ns < latest_ns ? until_ns : latest_ns;
+    request->leader_wait_until_ns =
+        raft_min(request_leader_wait_end(request, net_clock_ns()),
+                 request->deadline_ns - 150 * NS_PER_MS);
 }
 
 bool request_is_repeatable(const struct http_request *request)

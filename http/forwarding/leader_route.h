@@ -54,6 +54,13 @@ bool request_was_forwarded(const struct http_request *request);
  * instead of leaving that to the client. */
 bool request_is_retried_here(const struct http_request *request);
 
+/* Returns when a wait for a new leader that began at `start_ns` ends. It lasts
+ * for http->leader_wait_ms, or until a failover should have finished if that is
+ * later. The failover is counted from this server's last contact with a leader,
+ * so a server that stays cut off soon lets its clients try another. */
+uint64_t request_leader_wait_end(const struct http_request *request,
+                                 uint64_t start_ns);
+
 /* Starts or restarts the period in which such a request is retried, by setting
  * request->leader_wait_until_ns. */
 void request_start_leader_wait(struct http_request *request);

@@ -62,6 +62,11 @@ struct server_status {
     uint64_t last_contact_ms;
     /* The commit index in the latest AppendEntries from a leader, or 0. */
     raft_index leader_commit;
+    /* When this server last kept up with a leader, and when it will count as
+     * out of touch unless it does so again, by net_clock_ns(). Keys may then be
+     * changing without its knowledge. Other threads compare these with the
+     * clock, which also works while the event loop hangs. 0 means unknown. */
+    uint64_t in_touch_ns, out_of_touch_ns;
     /* The time of the last status update, on the net_clock_ns() clock. An old
      * value means that the event loop is stuck; 0 means unknown. */
     uint64_t updated_ns;

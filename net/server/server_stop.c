@@ -3,6 +3,7 @@
  * server_stop.c - clean shutdown: transfers leadership, completes outstanding
  * requests, and closes the log.
  */
+#include "net/server/membership/successor.h"
 #include "net/server/server.h"
 
 /* Returns true until our leadership transfer has ended and a leader is known.
@@ -17,8 +18,8 @@ static bool is_transferring(const struct server *server)
                                       : status.leader_id == RAFT_NO_SERVER;
 }
 
-/* Transfers leadership to the most up-to-date follower, so that the cluster
- * need not wait for an election timeout. Gives up after STOP_TRANSFER_MS. */
+/* Transfers leadership, so that the cluster need not wait for an election
+ * timeout. Gives up after STOP_TRANSFER_MS. */
 static int transfer_leadership(struct server *server)
 {
     const uint64_t until = net_clock_ns() + STOP_TRANSFER_MS * NS_PER_MS;
@@ -28,13 +29,7 @@ static int transfer_leadership(struct server *server)
     if (status.role != RAFT_LEADER) {
         return 0;
     }
-    if (raft_node_transfer(server->node, RAFT_NO_SERVER) == RAFT_OK) {
-        log_event(LOG_INFO, "transferring leadership before shutdown");
-    }
-    /* Starting the transfer ended our lease, which lets client threads serve
-     * reads without contacting the followers. Give those threads the new status
-     * now, so that they stop before another server becomes leader. */
-    status_publish(server);
+    successor_hand_over(server, 0, "transferring leadership before shutdown");
     while (is_transferring(server) && net_clock_ns() < until) {
         const int code = server_poll(server);
 

@@ -1,14 +1,51 @@
 /* SPDX-License-Identifier: MIT
  *
- * health.c - decides whether a server is ready, and if not, why.
+ * health.c - decides whether a server is in touch with its cluster, whether it
+ * is ready, and whether it offers to lead. Each requires the one before.
  *
- * This is the only definition of readiness. /readyz, /cluster/why, the metric
- * raftd_ready and `raftctl status` all report its result. They add only the one
+ * These are the only definitions of health. Blocking queries use the first, and
+ * membership/successor.c the last. /readyz, /cluster/why, the metric
+ * raftd_ready and `raftctl status` report readiness. They add only the one
  * problem that the event loop cannot report itself: that it has stopped
  * running. */
 #include <stdio.h>
 
 #include "net/server/server.h"
+#include "raft/base/numbers.h"
+
+/* A server is out of touch once it has not kept up with a leader for the longer
+ * of these two times. */
+enum { OUT_OF_TOUCH_MS = 3000, OUT_OF_TOUCH_TIMEOUTS = 10 };
+
+static void track_contact(struct server *server)
+{
+    struct server_status *status = &server->status;
+    const raft_index applied = status->raft.last_applied;
+    /* Hearing from a leader is not enough. A follower whose replies get lost,
+     * or whose disk hangs, receives heartbeats but applies nothing. */
+    const bool keeps_up = applied >= status->leader_commit ||
+                          applied != server->last_reported.last_applied;
+    const uint64_t age_ms =
+        (status->updated_ns - status->in_touch_ns) / NS_PER_MS;
+    const uint64_t limit_ms =
+        raft_max(OUT_OF_TOUCH_MS, (uint64_t)OUT_OF_TOUCH_TIMEOUTS *
+                                      server->options->election_ms_max);
+
+    if (status->in_touch_ns == 0) {
+        /* Give a server that has just started time to find its leader. */
+        status->in_touch_ns = status->updated_ns;
+    } else if (keeps_up && status->last_contact_ms < age_ms) {
+        status->in_touch_ns =
+            status->updated_ns - status->last_contact_ms * NS_PER_MS;
+    }
+    status->out_of_touch_ns = status->in_touch_ns + limit_ms * NS_PER_MS;
+    server->last_reported.last_applied = applied;
+}
+
+static bool is_out_of_touch(const struct server_status *status)
+{
+    return status->updated_ns >= status->out_of_touch_ns;
+}
 
 /* Makes the server not ready until it has reached the next commit index that it
  * hears. That target does not move, and lag alone never restarts the wait, so a
@@ -82,8 +119,10 @@ static void track_catching_up(struct server *server)
     struct last_reported *last = &server->last_reported;
     const struct raft_status *raft = &server->status.raft;
 
-    if (raft->leader_id == RAFT_NO_SERVER) {
-        /* The others may be committing entries without us. */
+    if (raft->leader_id == RAFT_NO_SERVER ||
+        (last->ready_once && is_out_of_touch(&server->status))) {
+        /* The others may be committing entries without us. Applying just one
+         * of them must not make us ready again, or readiness would flap. */
         start_catching_up(server);
     } else if (last->ready_once && raft->role == RAFT_LEADER) {
         /* A leader has every committed entry (section 5.4). Only a server that
@@ -99,6 +138,18 @@ void health_set_application_problem(struct server *server, const char *problem)
 {
     snprintf(server->status.application_problem,
              sizeof server->status.application_problem, "%s", problem);
+}
+
+static const char *catching_up_detail(const struct server *server)
+{
+    if (server->snapshots.receiving.last_index >
+        server->status.raft.commit_index) {
+        return ": downloading a snapshot";
+    }
+    return is_out_of_touch(&server->status)
+               ? ": this server has lost touch with the cluster, and applies "
+                 "no entries; check its network and its disk"
+               : "";
 }
 
 /* Writes the most fundamental of the server's problems to `reason`, or leaves
@@ -126,10 +177,7 @@ static void find_problem(const struct server *server, char *reason,
     } else if (!server->last_reported.ready_once ||
                server->last_reported.is_behind) {
         snprintf(reason, bytes, "catching up with the leader%s",
-                 server->snapshots.receiving.last_index >
-                         status->raft.commit_index
-                     ? ": downloading a snapshot"
-                     : "");
+                 catching_up_detail(server));
     } else {
         snprintf(reason, bytes, "%s", status->application_problem);
     }
@@ -146,10 +194,18 @@ static bool may_be_missing_data(const struct server *server)
              join_must_yield(server, reason, sizeof reason)));
 }
 
+/* A server that is low on space still serves its clients, so it stays ready. */
+static bool offers_to_lead(const struct server *server)
+{
+    return server->status.ready && server->disk_space.state == DISK_SPACE_OK &&
+           !server->stop_requested && !server->declines_to_lead;
+}
+
 void health_update(struct server *server)
 {
     struct server_status *status = &server->status;
 
+    track_contact(server);
     if (server->node != NULL) {
         track_catching_up(server);
     }
@@ -158,4 +214,7 @@ void health_update(struct server *server)
                  sizeof status->not_ready_reason);
     status->ready = status->not_ready_reason[0] == '\0';
     status->may_be_missing_data = may_be_missing_data(server);
+    if (server->node != NULL) {
+        net_set_offers_to_lead(server->net, offers_to_lead(server));
+    }
 }

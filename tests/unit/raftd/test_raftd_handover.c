@@ -7,23 +7,20 @@
 
 enum { STEP_MS = 100, AN_HOUR_MS = 3600 * 1000 };
 
-static const struct handover_input bad_leader = {.now_ms = 1,
-                                                 .is_unusable = true,
-                                                 .is_leader = true,
-                                                 .offers = {2, 3},
-                                                 .offer_count = 2};
+static const struct handover_input bad_leader = {
+    .now_ms = 1, .is_unusable = true, .is_leader = true, .has_offer = true};
 
-/* Lets up to `ms` pass, and stops at the first transfer, which it returns. */
-static raft_server_id run(struct handover *handover, struct handover_input *in,
-                          uint64_t ms)
+/* Lets up to `ms` pass. Stops at the first transfer, and then returns true. */
+static bool run(struct handover *handover, struct handover_input *in,
+                uint64_t ms)
 {
-    raft_server_id to = RAFT_NO_SERVER;
-
-    for (; ms > 0 && to == RAFT_NO_SERVER; ms -= STEP_MS) {
+    for (; ms > 0; ms -= STEP_MS) {
         in->now_ms += STEP_MS;
-        to = handover_step(handover, in);
+        if (handover_step(handover, in)) {
+            return true;
+        }
     }
-    return to;
+    return false;
 }
 
 TEST(leader_stays_if_its_certificate_is_usable_or_nobody_offers_to_lead)
@@ -32,11 +29,11 @@ TEST(leader_stays_if_its_certificate_is_usable_or_nobody_offers_to_lead)
     struct handover_input in = bad_leader;
 
     in.is_unusable = false;
-    t_u64_eq(run(&handover, &in, AN_HOUR_MS), RAFT_NO_SERVER);
+    assert_false(run(&handover, &in, AN_HOUR_MS));
     assert_false(handover_has_alternative(&handover, in.now_ms));
     in.is_unusable = true;
-    in.offer_count = 0;
-    t_u64_eq(run(&handover, &in, AN_HOUR_MS), RAFT_NO_SERVER);
+    in.has_offer = false;
+    assert_false(run(&handover, &in, AN_HOUR_MS));
     assert_false(handover_has_alternative(&handover, in.now_ms));
 }
 
@@ -46,23 +43,23 @@ TEST(new_leader_waits_before_it_hands_over)
     struct handover_input in = bad_leader;
 
     in.is_leader = false;
-    t_u64_eq(run(&handover, &in, AN_HOUR_MS), RAFT_NO_SERVER);
+    assert_false(run(&handover, &in, AN_HOUR_MS));
     in.is_leader = true;
-    t_u64_eq(run(&handover, &in, HANDOVER_GRACE_MS), RAFT_NO_SERVER);
-    t_u64_eq(run(&handover, &in, STEP_MS), 2);
+    assert_false(run(&handover, &in, HANDOVER_GRACE_MS));
+    assert_true(run(&handover, &in, STEP_MS));
 }
 
-TEST(failed_transfers_try_each_offer_in_turn_with_growing_pauses)
+TEST(failed_transfers_are_repeated_with_growing_pauses)
 {
     static const uint64_t pauses_s[] = {3, 6, 12, 24, 48, 60, 60};
     struct handover handover = {0};
     struct handover_input in = bad_leader;
 
-    t_u64_eq(run(&handover, &in, AN_HOUR_MS), 2);
+    assert_true(run(&handover, &in, AN_HOUR_MS));
     for (size_t i = 0; i < T_COUNT(pauses_s); i++) {
         const uint64_t before_ms = in.now_ms;
 
-        t_u64_eq(run(&handover, &in, AN_HOUR_MS), 3 - i % 2);
+        assert_true(run(&handover, &in, AN_HOUR_MS));
         t_u64_eq(in.now_ms - before_ms, 1000 * pauses_s[i]);
     }
 }
@@ -72,8 +69,8 @@ TEST(alternative_outlasts_an_election_but_not_a_renewal)
     struct handover handover = {0};
     struct handover_input in = bad_leader;
 
-    t_u64_eq(run(&handover, &in, AN_HOUR_MS), 2);
-    in.offer_count = 0;
+    assert_true(run(&handover, &in, AN_HOUR_MS));
+    in.has_offer = false;
     (void)run(&handover, &in, 1000);
     assert_true(handover_has_alternative(&handover, in.now_ms));
     assert_false(
@@ -93,7 +90,7 @@ static uint64_t draw(uint64_t *seed, uint64_t count)
     return (*seed >> 33) % count;
 }
 
-/* Server i has the ID i + 1, and notices at bad_from_ms[i] that its certificate
+/* Server i notices at bad_from_ms[i] that its certificate
  * has expired. Returns the number of transfers, and updates *leader. */
 static unsigned run_cluster(const uint64_t bad_from_ms[SERVERS], size_t *leader)
 {
@@ -105,16 +102,16 @@ static unsigned run_cluster(const uint64_t bad_from_ms[SERVERS], size_t *leader)
             struct handover_input in = {.now_ms = now_ms,
                                         .is_unusable = now_ms >= bad_from_ms[i],
                                         .is_leader = i == *leader};
+            size_t successor = i;
 
             for (size_t other = 0; other < SERVERS; other++) {
                 if (other != i && now_ms < bad_from_ms[other]) {
-                    in.offers[in.offer_count++] = other + 1;
+                    in.has_offer = true;
+                    successor = other;
                 }
             }
-            const raft_server_id to = handover_step(&handovers[i], &in);
-
-            if (to != RAFT_NO_SERVER) {
-                *leader = (size_t)to - 1;
+            if (handover_step(&handovers[i], &in)) {
+                *leader = successor;
                 transfers++;
             }
         }

@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: MIT
  *
- * test_raftd_catching_up.c - tests when a follower that lags is ready. The
- * server is server 1 of three, and server 2 leads term 1. */
+ * test_raftd_health.c - tests when a follower is in touch, is ready, and offers
+ * to lead. The server is server 1 of three, and server 2 leads term 1. */
 #include "tests/t.h"
 
+#include <string.h>
+
 #include "cmd/raftd/raftd.h"
+#include "net/internal.h"
 #include "tests/unit/core/node_fixture.h"
 #include "tests/unit/net/net_fixture.h"
 #include "tests/unit/storage/storage_temp_dir.h"
@@ -12,6 +15,7 @@
 #define CATCHING_UP "catching up with the leader"
 
 static struct server server;
+static struct server_options options;
 static struct node_fixture node_fixture;
 
 static void receive(struct raft_message message)
@@ -60,8 +64,9 @@ static void hear_of_snapshot(raft_term term, raft_index last_index)
 /* Leaves the follower ready, with entry 1 applied. */
 static int set_up(void **state)
 {
-    static const struct server_options options = {.advice = &raftd_advice};
-
+    /* With this timeout, no pause of the test puts the server out of touch. */
+    options = (struct server_options){.advice = &raftd_advice,
+                                      .election_ms_max = 60000};
     assert_int_equal(temp_dir_create(state), 0);
     node_fixture_create(&node_fixture, &raft_options_default);
     node_fixture_start(&node_fixture, 3);
@@ -133,4 +138,124 @@ TEST_AROUND(follower_is_not_ready_after_a_partition_until_it_catches_up, set_up,
     status_refresh(&server);
     t_u64_eq(server.status.raft.leader_id, RAFT_NO_SERVER);
     expect_ready_only_at(5);
+}
+
+/* ---- Losing touch -------------------------------------------------------- */
+
+/* Updates the follower's health at the time `at_ms`. It last heard from the
+ * leader `last_contact_ms` before then. */
+static void update_at(uint64_t at_ms, uint64_t last_contact_ms,
+                      raft_index applied, raft_index leader_commit)
+{
+    server.status.updated_ns = at_ms * NS_PER_MS;
+    server.status.last_contact_ms = last_contact_ms;
+    server.status.raft.last_applied = applied;
+    health_on_append_entries(
+        &server, &(struct raft_message){
+                     .from = 2,
+                     .term = 1,
+                     .append_entries = {.leader_commit = leader_commit}});
+    health_update(&server);
+}
+
+static void restart_clock(uint32_t election_ms_max)
+{
+    options.election_ms_max = election_ms_max;
+    server.status.in_touch_ns = 0;
+    update_at(1000, UINT64_MAX, 1, 1);
+}
+
+static void assert_out_of_touch_from(uint64_t at_ms)
+{
+    t_u64_eq(server.status.out_of_touch_ns, at_ms * NS_PER_MS);
+}
+
+TEST_AROUND(follower_loses_touch_after_3_seconds_without_progress, set_up,
+            tear_down)
+{
+    restart_clock(100);
+    update_at(2000, UINT64_MAX, 1, 1);
+    assert_out_of_touch_from(4000);
+    update_at(5000, 0, 7, 7);
+    assert_out_of_touch_from(8000);
+    update_at(7000, 1500, 7, 7); /* the leader is silent */
+    assert_out_of_touch_from(8500);
+    update_at(8000, 0, 7, 9); /* heartbeats arrive, but no entries */
+    assert_out_of_touch_from(8500);
+    update_at(9000, 0, 8, 20); /* it lags, but makes progress */
+    assert_out_of_touch_from(12000);
+}
+
+TEST_AROUND(follower_keeps_in_touch_for_ten_election_timeouts, set_up,
+            tear_down)
+{
+    restart_clock(2000);
+    assert_out_of_touch_from(21000);
+}
+
+TEST_AROUND(follower_that_lost_touch_is_not_ready_until_it_catches_up, set_up,
+            tear_down)
+{
+    restart_clock(300);
+    update_at(3999, 0, 1, 9);
+    assert_true(server.status.ready);
+    update_at(4000, 0, 1, 9);
+    assert_non_null(strstr(server.status.not_ready_reason, "lost touch"));
+    update_at(4100, 0, 2, 9);
+    assert_string_equal(server.status.not_ready_reason, CATCHING_UP);
+    update_at(4200, 0, 9, 20);
+    assert_true(server.status.ready);
+}
+
+/* The leader commits an entry every 100 ms. The follower applies one after each
+ * pause, which is random up to a limit. */
+TEST_AROUND(readiness_of_an_overloaded_follower_does_not_flap, set_up,
+            tear_down)
+{
+    uint64_t seed = 1;
+
+    for (uint64_t max_pause = 2; max_pause < 60; max_pause++) {
+        raft_index applied = 1, commit = 1000;
+        bool has_stalled = false;
+
+        restart_clock(300);
+        server.last_reported.is_behind = false;
+        for (uint64_t now_ms = 1000; applied < 100;) {
+            seed = seed * 6364136223846793005u + 1442695040888963407u;
+            applied++;
+            for (uint64_t step = 0; step <= (seed >> 33) % max_pause; step++) {
+                now_ms += 100;
+                update_at(now_ms, 0, applied, ++commit);
+                has_stalled = has_stalled || step >= 30;
+                assert_int_equal(server.status.ready, !has_stalled);
+            }
+        }
+    }
+}
+
+/* ---- Offering to lead ---------------------------------------------------- */
+
+static bool offers_to_lead(void)
+{
+    status_refresh(&server);
+    return server.net->offers_to_lead;
+}
+
+TEST_AROUND(only_a_ready_server_without_other_problems_offers_to_lead, set_up,
+            tear_down)
+{
+    bool *const problems[] = {&server.stop_requested, &server.declines_to_lead};
+
+    for (size_t i = 0; i < T_COUNT(problems); i++) {
+        *problems[i] = true;
+        assert_false(offers_to_lead());
+        *problems[i] = false;
+    }
+    server.disk_space.state = DISK_SPACE_LOW;
+    assert_false(offers_to_lead());
+    assert_true(server.status.ready);
+    server.disk_space.state = DISK_SPACE_OK;
+    assert_true(offers_to_lead());
+    hear_of_snapshot(1, 3);
+    assert_false(offers_to_lead());
 }
