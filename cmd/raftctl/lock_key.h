@@ -72,6 +72,9 @@ int lock_renew(struct lock *lock);
  * the last read, waits up to two seconds for a change. */
 int lock_read(struct lock *lock);
 
+/* Returns how long lock_read() asks the server to wait for a change. */
+uint32_t lock_read_wait_seconds(const struct lock *lock);
+
 /* Tries to acquire the lock. The last lock_read() must have found it free.
  * Returns CTL_OK even if another client was faster. Call lock_read() afterwards
  * to learn who holds the lock. */

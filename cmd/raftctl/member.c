@@ -244,10 +244,11 @@ int ctl_member(struct ctl *c)
 
 /* ---- transfer ------------------------------------------------------------ */
 
-/* Returns the reachable follower with the highest match index. Prints an error
- * message and returns NULL if the leader can reach no follower. */
+/* Returns the follower with the highest match index among those that the leader
+ * can reach, or NULL if there is none. */
 static const cJSON *find_most_up_to_date(const struct ctl *c,
-                                         const cJSON *members)
+                                         const cJSON *members,
+                                         bool must_be_ready)
 {
     raft_index highest_match = 0;
     const cJSON *member, *found = NULL;
@@ -259,10 +260,23 @@ static const cJSON *find_most_up_to_date(const struct ctl *c,
 
         if (strcmp(ctl_display_string(member, "role"), "follower") == 0 &&
             !ctl_is_unreachable(member) &&
-            (found == NULL || match > highest_match)) {
+            (found == NULL || match > highest_match) &&
+            (!must_be_ready || ctl_is_ready(c, member))) {
             highest_match = match;
             found = member;
         }
+    }
+    return found;
+}
+
+/* Prefers a ready follower, but does not insist, because raftctl may be able to
+ * reach only the leader. Reports an error if it returns NULL. */
+static const cJSON *find_successor(const struct ctl *c, const cJSON *members)
+{
+    const cJSON *found = find_most_up_to_date(c, members, true);
+
+    if (found == NULL) {
+        found = find_most_up_to_date(c, members, false);
     }
     if (found == NULL) {
         (void)ctl_fail(c, CTL_FAILED,
@@ -283,7 +297,7 @@ int ctl_transfer(struct ctl *c)
     }
     const cJSON *target = c->argument_count > 0
                               ? find_member(c, members, c->arguments[0])
-                              : find_most_up_to_date(c, members);
+                              : find_successor(c, members);
 
     if (target == NULL) {
         return CTL_FAILED;

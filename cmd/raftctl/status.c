@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "cmd/raftctl/ctl.h"
+#include "cmd/raftctl/status_check.h"
 #include "http/response/errors.h"
 
 static const char status_row[] = "%-12s %-9s %6s %*s %*s %*s %10s  %-21s  %s";
@@ -79,6 +80,20 @@ static int request_stats(const struct ctl *c, const cJSON *member,
     }
     client->servers = proxy;
     return ctl_fetch(client, "GET /raft/stats");
+}
+
+bool ctl_is_ready(const struct ctl *c, const cJSON *member)
+{
+    const struct ctl_request request = {.line = "GET /readyz",
+                                        .format = CTL_TEXT};
+    struct ctl client = {.servers = ctl_display_string(member, "http")};
+    char proxy[CTL_ADDRESS_BYTES];
+    const bool is_ready = request_stats(c, member, &client, proxy) == CTL_OK &&
+                          ctl_request(&client, &request) == CTL_OK;
+
+    cJSON_Delete(client.json);
+    free(client.text);
+    return is_ready;
 }
 
 /* ---- The notes at the end of a member's row ------------------------------ */
@@ -156,11 +171,22 @@ static void check_links(struct notes *notes, const char *address,
     free(client.text);
 }
 
+/* A server with a full disk stays ready, but does not count toward the majority
+ * that writes need. Every release begins its warning with these words. */
+static bool has_full_disk(const cJSON *stats)
+{
+    static const char full[] = "the disk is full";
+
+    return strncmp(ctl_display_string(stats, "disk"), full, strlen(full)) == 0;
+}
+
 /* ---- The table ----------------------------------------------------------- */
 
-/* Prints one row of the table, and returns true if the member is healthy. */
+/* Prints one row of the table, and returns true if the member is healthy. It
+ * must also reach `goal`, unless that is NULL. */
 static bool print_member_status(const struct ctl *c, const cJSON *members,
-                                const cJSON *member, int width)
+                                const cJSON *member, int width,
+                                const struct progress_goal *goal)
 {
     struct ctl stats_client = {.servers = ctl_display_string(member, "http")};
     char proxy[CTL_ADDRESS_BYTES];
@@ -198,6 +224,19 @@ static bool print_member_status(const struct ctl *c, const cJSON *members,
     if (!notes.has_problem) {
         check_links(&notes, stats_client.servers, members);
     }
+    notes.has_problem = notes.has_problem || has_full_disk(stats);
+    if (!notes.has_problem && goal != NULL) {
+        /* A program built on the library has no routes under /v1, and serves
+         * its clients without forwarding over HTTP. */
+        const bool must_forward = version_client.http_status != 404;
+        const char *problem = status_check_progress(
+            stats_client.servers, ctl_display_string(member, "id"), goal,
+            must_forward);
+
+        if (problem != NULL) {
+            add_problem(&notes, "", problem);
+        }
+    }
     fputc('\n', c->out);
     cJSON_Delete(stats_client.json);
     cJSON_Delete(version_client.json);
@@ -219,6 +258,7 @@ int ctl_status(struct ctl *c)
     const int width = ctl_index_width(
         strtoull(ctl_display_string(c->json, "commit"), NULL, 10));
     const cJSON *members = cJSON_GetObjectItemCaseSensitive(c->json, "members");
+    const struct progress_goal goal = status_check_goal(c->json);
     const cJSON *member;
     bool all_healthy = true;
 
@@ -230,10 +270,15 @@ int ctl_status(struct ctl *c)
     fputc('\n', c->out);
     cJSON_ArrayForEach(member, members)
     {
-        all_healthy =
-            print_member_status(c, members, member, width) && all_healthy;
+        all_healthy = print_member_status(c, members, member, width,
+                                          c->check ? &goal : NULL) &&
+                      all_healthy;
     }
-    return ctl_report_if_no_leader(c) ? CTL_NO_LEADER
-           : c->check && !all_healthy ? CTL_FAILED
-                                      : CTL_OK;
+    if (ctl_report_if_no_leader(c)) {
+        return CTL_NO_LEADER;
+    }
+    if (c->check && (status_check_one_cluster(c) != CTL_OK || !all_healthy)) {
+        return CTL_FAILED;
+    }
+    return CTL_OK;
 }

@@ -48,7 +48,9 @@ static void publish_member(struct http_fixture *const nodes[3], size_t slot,
         (void)snprintf(view.member_http[i], sizeof(view.member_http[i]),
                        "127.0.0.1:%d", nodes[i]->port);
         view.member_up[i] = true;
+        view.raft.match_index[i] = view.raft.commit_index;
     }
+    strcpy(view.leader_http, view.member_http[0]);
     view.raft.id = view.config.members[slot].id;
     view.raft.role = slot == 0 ? RAFT_LEADER : RAFT_FOLLOWER;
     if (change != NULL) {
@@ -56,6 +58,35 @@ static void publish_member(struct http_fixture *const nodes[3], size_t slot,
     }
     http_publish_status(nodes[slot]->http, &view);
 }
+
+static struct http_fixture *cluster[3];
+/* The HTTP addresses of the members. */
+static char addresses[3][32];
+
+static int start_cluster(void **state)
+{
+    (void)state;
+    for (size_t i = 0; i < 3; i++) {
+        cluster[i] = http_fixture_start(&(struct http_settings){0});
+        (void)snprintf(addresses[i], sizeof(addresses[i]), "127.0.0.1:%d",
+                       cluster[i]->port);
+    }
+    for (size_t i = 0; i < 3; i++) {
+        publish_member(cluster, i, NULL);
+    }
+    return 0;
+}
+
+static int stop_cluster(void **state)
+{
+    (void)state;
+    for (size_t i = 0; i < 3; i++) {
+        http_fixture_stop(cluster[i]);
+    }
+    return 0;
+}
+
+#define CLUSTER_TEST(name) TEST_AROUND(name, start_cluster, stop_cluster)
 
 static void hang_disk(struct server_status *view)
 {
@@ -73,12 +104,17 @@ static void run_low_on_space(struct server_status *view)
     view->disk_warning = "little space";
 }
 
+static void fill_disk(struct server_status *view)
+{
+    view->disk_warning = "the disk is full: no inodes are left";
+}
+
 static void lose_node3(struct server_status *view)
 {
     view->member_up[2] = false;
 }
 
-HTTP_TEST(status_check_fails_if_a_member_is_not_ready_or_lacks_a_link, f)
+CLUSTER_TEST(status_check_fails_if_a_member_is_unhealthy_or_lacks_a_link)
 {
     static const struct {
         void (*node1)(struct server_status *), (*node2)(struct server_status *);
@@ -87,6 +123,7 @@ HTTP_TEST(status_check_fails_if_a_member_is_not_ready_or_lacks_a_link, f)
     } rows[] = {
         {NULL, NULL, CTL_OK, "*-\nnode2 *-\nnode3 *-\n"},
         {NULL, run_low_on_space, CTL_OK, "*-  little space\nnode3 *"},
+        {NULL, fill_disk, CTL_FAILED, "*-  the disk is full: *\nnode3 *"},
         {hang_disk, NULL, CTL_FAILED,
          "*Leader *-  not ready: the disk hangs[?]\nnode2 *"},
         {NULL, hang_disk, CTL_FAILED,
@@ -97,21 +134,68 @@ HTTP_TEST(status_check_fails_if_a_member_is_not_ready_or_lacks_a_link, f)
         /* Only node3 is blamed if the leader cannot reach it either. */
         {lose_node3, lose_node3, CTL_FAILED, "*-\nnode2 *-\nnode3 *CUT OFF *"},
     };
-    struct http_fixture *const nodes[] = {
-        f, http_fixture_start(&(struct http_settings){0}),
-        http_fixture_start(&(struct http_settings){0})};
-    char server[64];
 
-    (void)snprintf(server, sizeof(server), ":%d", f->port);
-    publish_member(nodes, 2, NULL);
     for (size_t i = 0; i < T_COUNT(rows); i++) {
-        publish_member(nodes, 0, rows[i].node1);
-        publish_member(nodes, 1, rows[i].node2);
-        expect_status(server, NULL, CTL_OK, rows[i].output);
-        expect_status(server, "--check", rows[i].status, rows[i].output);
+        publish_member(cluster, 0, rows[i].node1);
+        publish_member(cluster, 1, rows[i].node2);
+        expect_status(addresses[0], NULL, CTL_OK, rows[i].output);
+        expect_status(addresses[0], "--check", rows[i].status, rows[i].output);
     }
-    http_fixture_stop(nodes[1]);
-    http_fixture_stop(nodes[2]);
+}
+
+static void leave_node2_behind(struct server_status *view)
+{
+    view->raft.match_index[1]--;
+}
+
+static void lose_leaders_http_port(struct server_status *view)
+{
+    strcpy(view->leader_http, "127.0.0.1:1");
+}
+
+CLUSTER_TEST(status_check_fails_if_a_follower_lags_or_cannot_forward)
+{
+    publish_member(cluster, 0, leave_node2_behind);
+    publish_member(cluster, 2, lose_leaders_http_port);
+    expect_status(addresses[0], NULL, CTL_OK, "*-\nnode2 *-\nnode3 *-\n");
+    expect_status(addresses[0], "--check", CTL_FAILED,
+                  "*-\nnode2 *  lags behind*\nnode3 *  cannot forward *");
+    t_u64_eq(cluster[0]->request_count, 0); /* it wrote nothing */
+}
+
+CLUSTER_TEST(status_check_does_not_require_a_library_program_to_forward)
+{
+    cluster[2]->http->kv = NULL;
+    publish_member(cluster, 2, lose_leaders_http_port);
+    expect_status(addresses[0], "--check", CTL_OK, "*\nnode3 *-\n");
+}
+
+CLUSTER_TEST(status_check_fails_if_a_listed_server_is_in_another_cluster)
+{
+    struct http_fixture *other = http_fixture_start(&(struct http_settings){0});
+    struct server_status view = http_fixture_view();
+    char servers[96];
+
+    /* Nothing listens at the second address. */
+    (void)snprintf(servers, sizeof(servers), "%s,:1,:%d", addresses[0],
+                   other->port);
+    view.cluster_id = 0;
+    http_publish_status(other->http, &view);
+    expect_status(servers, "--check", CTL_OK, "*\nnode3 *-\n");
+    view.cluster_id = 0xc2;
+    http_publish_status(other->http, &view);
+    expect_status(servers, "--check", CTL_FAILED,
+                  "* belongs to another cluster: *c2, *c1\n");
+    http_fixture_stop(other);
+}
+
+CLUSTER_TEST(transfer_without_a_name_prefers_a_ready_follower)
+{
+    char *argv[] = {"raftctl", "--server", addresses[0], "transfer", NULL};
+
+    publish_member(cluster, 1, hang_disk);
+    assert_int_equal(ctl_main(4, argv, stdout, stderr), CTL_OK);
+    t_u64_eq(cluster[0]->last_request.to, 13);
 }
 
 /* A member that closes the connection when it gets a request for this path. */
