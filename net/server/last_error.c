@@ -6,6 +6,22 @@
 
 #include <stdarg.h>
 #include <stdio.h>
+#include <string.h>
+
+/* Ends a truncated message after its last whole sentence, or else its last
+ * whole word, unless that would lose half of it. */
+static void drop_fragment(char *message)
+{
+    char *const half = message + strlen(message) / 2;
+    char *end = strrchr(half, ' ');
+
+    for (char *at = strstr(half, ". "); at != NULL; at = strstr(at + 1, ". ")) {
+        end = at;
+    }
+    if (end != NULL) {
+        *end = '\0';
+    }
+}
 
 void error_format(struct replica_error *error, enum replica_error_code code,
                   const char *format, ...)
@@ -14,8 +30,12 @@ void error_format(struct replica_error *error, enum replica_error_code code,
 
     error->code = code;
     va_start(values, format);
-    vsnprintf(error->message, sizeof error->message, format, values);
+    const int length =
+        vsnprintf(error->message, sizeof error->message, format, values);
     va_end(values);
+    if (length >= (int)sizeof error->message) {
+        drop_fragment(error->message);
+    }
 }
 
 struct replica_error *last_error(void)

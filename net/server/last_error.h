@@ -7,7 +7,8 @@
 
 #include "raft/replica/replica.h"
 
-/* Fills in an error. A message that does not fit is truncated. */
+/* Fills in an error. A message that does not fit loses its last sentences or
+ * words. */
 __attribute__((format(printf, 3, 4))) void
 error_format(struct replica_error *error, enum replica_error_code code,
              const char *format, ...);
