@@ -26,12 +26,27 @@ const char net_reason_foreign_cluster[] =
 const char net_reason_other_machine[] =
     "the peer runs a different state machine: check that both servers set the "
     "same .machine_name";
-const char net_reason_key_required[] =
-    "the peer requires a TLS key: copy the 'link KEY' lines from its secrets "
-    "file to this server's";
+const char net_reason_key_required[] = "the peer requires a TLS key";
+const char net_reason_key_missing[] = "the peer has no TLS key";
 const char net_reason_wrong_port[] =
     "the peer does not speak the Raft protocol: check that you gave its Raft "
     "address, not HTTP";
+
+/* Returns `reason`, followed by the program's advice if it concerns TLS keys.
+ * The result may point into `text`. */
+static const char *with_key_advice(const struct net *net, const char *reason,
+                                   char text[NET_REASON_BYTES])
+{
+    const bool concerns_keys = reason == net_reason_key_required ||
+                               reason == net_reason_key_missing ||
+                               strcmp(reason, NET_LINK_NO_COMMON_KEY) == 0;
+
+    if (!concerns_keys || net->key_advice == NULL) {
+        return reason;
+    }
+    snprintf(text, NET_REASON_BYTES, "%s: %s", reason, net->key_advice);
+    return text;
+}
 
 /* ---- Outbound connections ------------------------------------------------ */
 
@@ -90,7 +105,9 @@ static bool needs_operator(const struct net_peer *peer)
         return false;
     }
     for (size_t i = 0; i < count; i++) {
-        if (strcmp(peer->failure_reason, configuration_errors[i]) == 0) {
+        const char *const opening = configuration_errors[i];
+
+        if (strncmp(peer->failure_reason, opening, strlen(opening)) == 0) {
             return true;
         }
     }
@@ -132,6 +149,7 @@ static void log_failure(struct net *net, struct net_peer *peer,
 void net_peer_fail(struct net *net, struct net_peer *peer, const char *reason)
 {
     const enum net_peer_state state = peer->state;
+    char text[NET_REASON_BYTES];
 
     net_lookup_abandon(peer->lookup);
     peer->lookup = NULL;
@@ -142,7 +160,7 @@ void net_peer_fail(struct net *net, struct net_peer *peer, const char *reason)
         peer->retry_ms =
             net->now_ms + NET_NOT_A_PEER_BACKOFF * (uint64_t)net->heartbeat_ms;
     }
-    log_failure(net, peer, state, reason);
+    log_failure(net, peer, state, with_key_advice(net, reason, text));
 }
 
 void net_peer_drop(struct net *net, struct net_peer *peer)
@@ -182,7 +200,10 @@ void net_inbound_fail(struct net *net, struct net_connection *connection,
     }
     net_connection_close(connection);
     if (!connection->hello_received && !connection->refused) {
-        net_log_rejection(net, connection->from, reason);
+        char text[NET_REASON_BYTES];
+
+        net_log_rejection(net, connection->from,
+                          with_key_advice(net, reason, text));
     }
 }
 

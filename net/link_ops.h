@@ -16,9 +16,7 @@ enum { NET_LINK_INBOUND = -1 };
 #define NET_LINK_PEER_WITHOUT_TLS \
     "the peer does not use TLS. " \
     "You may have given its HTTP address, not its Raft address"
-#define NET_LINK_NO_COMMON_KEY \
-    "no TLS key in common. "   \
-    "Copy the 'link' lines from one server's --secrets file to the other's"
+#define NET_LINK_NO_COMMON_KEY "no TLS key in common"
 
 /* The operations of an encryption layer, such as TLS. Only the thread that owns
  * the struct net calls them. */
@@ -52,6 +50,16 @@ struct net_link_ops {
      * change while we run. If `link` is NULL, returns true if plaintext
      * connections are accepted. */
     bool (*is_valid)(const void *self, const void *link);
+};
+
+/* Creates and frees the encryption layer of a library server. The program
+ * supplies this in replica_options.tls, so that programs without TLS need not
+ * link OpenSSL. On failure, create() returns NULL and writes the reason to
+ * `error`. */
+struct replica_tls {
+    struct net_link_ops *(*create)(const char *key_file, char *error,
+                                   size_t error_bytes);
+    void (*destroy)(struct net_link_ops *link_ops);
 };
 
 #endif

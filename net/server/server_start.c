@@ -190,12 +190,13 @@ static int open_net(struct server *server)
                                       .switch_requested = on_switch_requested,
                                       .forwarded_received = on_forwarded,
                                       .log = on_net_log};
-    const struct net_settings settings = {.listen = options->raft_listen,
-                                          .self = own_hello(server),
-                                          .asks_for_details =
-                                              options->checks_peers,
-                                          .heartbeat_ms = options->heartbeat_ms,
-                                          .link_ops = options->link_ops};
+    const struct net_settings settings = {
+        .listen = options->raft_listen,
+        .self = own_hello(server),
+        .asks_for_details = options->checks_peers,
+        .heartbeat_ms = options->heartbeat_ms,
+        .link_ops = options->link_ops,
+        .key_advice = options->advice->to_share_key};
     char error[256] = "";
     bool in_use = false;
 

@@ -4,8 +4,8 @@
  * using pre-shared keys instead of certificates.
  *
  * Only the thread that owns the struct net may call these functions. The
- * program must ignore SIGPIPE, because OpenSSL writes to sockets with
- * write(). */
+ * program must ignore SIGPIPE, or block it in that thread, because OpenSSL
+ * writes to sockets with write(). */
 #ifndef NET_TLS_TLS_H
 #define NET_TLS_TLS_H
 

@@ -63,7 +63,8 @@ pack raftd ', adduser' database 'replicated key-value store (Raft)
 pack raftsim '' education 'simulator of the Raft consensus algorithm
  Runs scenarios event by event, and shows which rules of the Raft paper fire.'
 pack $dev 'libc6-dev
-Suggests: pkgconf, libcivetweb-dev, libcjson-dev' libdevel 'Raft around your own state machine (headers, static library)
+Suggests: pkgconf, libcivetweb-dev, libcjson-dev, libssl-dev' libdevel 'Raft around your own state machine (headers, static library)
  Replicates the state of a C program across several servers, and tests it in a
  simulator. The pkg-config name is raftreplica; raftreplica-http adds the HTTP
- admin API for raftctl, and needs civetweb and cJSON.'
+ admin API for raftctl, and needs civetweb and cJSON; raftreplica-tls encrypts
+ the connections between servers, and needs OpenSSL.'

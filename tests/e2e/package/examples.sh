@@ -16,16 +16,18 @@ destdir=$work/install
 MAKEFLAGS='' make -s -o release install B="$B" DESTDIR="$destdir" prefix=/usr \
     libdir=/usr/lib includedir=/usr/include
 cp -R cmd/examples "$work/examples"
-replica_flags=$(PKG_CONFIG_SYSROOT_DIR=$destdir \
-    PKG_CONFIG_PATH=$destdir/usr/lib/pkgconfig pkg-config --cflags --libs raftreplica)
 
-build() { # example, further flags
+build() { # example, library, further flags
+    local flags
+    flags=$(PKG_CONFIG_SYSROOT_DIR=$destdir \
+        PKG_CONFIG_PATH=$destdir/usr/lib/pkgconfig pkg-config --cflags --libs "$2")
     # shellcheck disable=SC2086 # the flags must be split into words
     (cd "$work/examples/$1" &&
-        ${CC:-cc} -O1 -Wall -Wextra -Werror ${CFLAGS:-} -o server ./*.c $replica_flags ${2:-})
+        ${CC:-cc} -O1 -Wall -Wextra -Werror ${CFLAGS:-} -o server ./*.c $flags ${3:-})
 }
-build redis
-build sqlite "$(pkg-config --cflags --libs sqlite3)"
+build redis raftreplica
+build sqlite raftreplica "$(pkg-config --cflags --libs sqlite3)"
+build tls raftreplica-tls
 
 has_snapshot() { # node
     [[ $(find "${directory[$1]}" -type f -name 'snapshot-*') ]]
@@ -148,11 +150,16 @@ done
 
 # ---- SQLite ---------------------------------------------------------------------
 
-# Each server runs in a different time zone. Descriptors 11 to 13 keep their stdin open.
-start_sqlite() { # node
+# Creates a server's stdin, which one of the descriptors 11 to 13 keeps open.
+open_input() { # node
     rm -f "$work/input$1"
     mkfifo "$work/input$1"
     eval "exec 1$1<>\"\$work/input$1\""
+}
+
+# Each server runs in a different time zone.
+start_sqlite() { # node
+    open_input "$1"
     TZ=ZONE$1 "$work/examples/sqlite/server" "${directory[$1]}" "${raft[$1]}" "$peers" \
         <"$work/input$1" >>"$work/output$1" 2>>"${log[$1]}" &
     pid[$1]=$!
@@ -241,4 +248,44 @@ sql 1 "SELECT count(DISTINCT value) FROM t WHERE label LIKE '%random'" $'4\nok'
 for i in 1 2 3; do kill_node "$i"; done
 for i in 1 2; do start_sqlite "$i"; done
 for i in 1 2; do sql "$i" "$all_rows" "$rows"; done
+for i in 1 2; do kill_node "$i"; done
+
+# ---- TLS ------------------------------------------------------------------------
+
+start_tls() { # node, number from which its key is made, initial servers
+    open_input "$1"
+    printf '%032d\n' "$2" >"$work/keys$1"
+    "$work/examples/tls/server" "$work/keys$1" "${directory[$1]}" "${raft[$1]}" "${@:3}" \
+        <"$work/input$1" >>"$work/output$1" 2>>"${log[$1]}" &
+    pid[$1]=$!
+}
+
+try_tls() { # node, command, part of the expected reply
+    : >"$work/output$1"
+    echo "$2" >"$work/input$1"
+    wait_until 10 test -s "$work/output$1" && [[ $(<"$work/output$1") == *"$3"* ]]
+}
+
+tls() { # the same arguments; retries after an election
+    wait_until 10 try_tls "$@" || fail "tls $1 replies to '$2' with: $(<"$work/output$1")"
+}
+
+rm -r "${directory[@]}"
+prepare_nodes 3
+for i in 1 2; do start_tls "$i" 7 "${peers%,*}"; done
+tls 1 'set blue' ok
+start_tls 3 8
+tls 2 "add ${raft[3]}" 'no TLS key in common'
+kill_node 3
+start_tls 3 7
+tls 2 "add ${raft[3]}" ok
+tls 3 get blue
+
+# The example does not ignore SIGPIPE, and must survive its peers' crashes all the same.
+for i in 1 2 3; do
+    kill_node "$i"
+    tls $((i % 3 + 1)) "set without $i" ok
+    start_tls "$i" 7
+    tls "$i" get "without $i"
+done
 finish

@@ -17,12 +17,14 @@ cd "$work"
 # The library must keep calling its own.
 {
     echo '#include <stdlib.h>'
-    printf 'void %s(void) { abort(); }\n' logger_open machine_adapter_open net_poll crc32c
+    printf 'void %s(void) { abort(); }\n' logger_open machine_adapter_open net_poll crc32c \
+        tls_create
 } >own.c
 cat >counter.h <<'END'
 #include <stdio.h>
 #include "cmd/raftsim/trial.h"
 #include "http/operators.h"
+#include "net/tls/replica_tls.h"
 static void add(void *n, const struct replica_write *w, char *answer)
 { *(char *)n ^= *(const char *)w->bytes; }
 static bool save(const void *n, struct replica_file *f) { return replica_put(f, n, 1); }
@@ -38,9 +40,10 @@ cat counter.h - >shown.c <<'END'
 int main(int argc, char **argv)
 {
     if (argc != 3) return trial_main(&trial, argc, argv);
-    replica_open(&(struct replica_settings){.machine = &machine,
+    replica_open_with(&(struct replica_settings){.machine = &machine,
         .directory = "shown.data", .address = argv[1], .servers = argv[1],
-        .http = &http_operators, .http_address = argv[2]});
+        .http = &http_operators, .http_address = argv[2]},
+        &(struct replica_options){.tls = &replica_openssl, .tls_key_file = "keys"});
     for (;;) getchar();
 }
 END
@@ -67,6 +70,8 @@ assert_equal "symbols that the archive exports" "$(exported "$root/usr/lib/libra
     "$declared"$'\ntrial_main'
 assert_equal "symbols that the archive with HTTP exports" \
     "$(exported "$root/usr/lib/libraftreplica-http.a")" $'http_operators\n'"$declared"
+assert_equal "symbols that the archive with TLS exports" \
+    "$(exported "$root/usr/lib/libraftreplica-tls.a")" replica_openssl
 
 while read -r header; do
     [[ -e $root/usr/include/raftreplica/$header ]] ||
@@ -77,27 +82,31 @@ cc -fPIE -pie -o locks locks.c own.c $(installed raftreplica)
 locks_work "with pkg-config"
 assert_equal "simulator symbols linked into a server" "$(nm locks | grep -c raftsim_main || true)" 0
 
-cc -shared -fPIC -o libshown.so shown.c $(installed raftreplica raftreplica-http) ||
+cc -shared -fPIC -o libshown.so shown.c $(installed raftreplica-http raftreplica-tls) ||
     fail "the installed archives cannot be linked into a shared object"
 
 cat >names.cpp <<'END'
+#include "net/tls/replica_tls.h"
 #include "raft/replica/replica.h"
 int main()
 {
     replica_write_t write{};
     replica_status_t status{};
     replica_event event{};
+    replica_options options{};
+    options.tls = &replica_openssl;
     replica_close(nullptr);
-    return write.byte_count + status.leads + event.result;
+    return write.byte_count + status.leads + event.result + !options.tls;
 }
 END
-c++ -std=c++11 -Wall -Wextra -Werror -o names names.cpp $(installed raftreplica)
+c++ -std=c++11 -Wall -Wextra -Werror -o names names.cpp $(installed raftreplica-tls)
 ./names || fail "a C++ program cannot use the library"
 
 cc -o tried tried.c own.c $(installed raftreplica)
 ./tried --random --seeds 1..5 >log || fail "the simulator: $(cat log)"
 
-cc -o shown shown.c own.c $(installed raftreplica raftreplica-http)
+cc -o shown shown.c own.c $(installed raftreplica raftreplica-tls raftreplica-http)
+printf '%032d\n' 1 >keys
 prepare_node 1
 mkfifo nothing
 ./shown "${raft[1]}" "${http[1]}" <>nothing 2>"${log[1]}" &

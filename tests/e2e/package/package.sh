@@ -87,14 +87,17 @@ done
 # link.
 sh cmd/packaging/deps.sh install library
 dpkg-deb -x "$B"/libraftreplica-dev_*.deb "$work/dev"
-cp cmd/examples/locks/main.c "$work/locks.c"
 folders=$(pkg-config --variable=pc_path pkg-config)
-flags=$(PKG_CONFIG_SYSROOT_DIR=$work/dev \
-    PKG_CONFIG_LIBDIR=$work/dev${folders//:/:$work/dev} \
-    pkg-config --cflags --libs raftreplica) || fail "pkg-config finds no library"
-# shellcheck disable=SC2086 # the variable must be split into words
-cc -o "$work/locks" "$work/locks.c" $flags ||
-    fail "a program cannot be linked with the library"
+link_example() { # example, library
+    cp "cmd/examples/$1/main.c" "$work/$1.c"
+    flags=$(PKG_CONFIG_SYSROOT_DIR=$work/dev \
+        PKG_CONFIG_LIBDIR=$work/dev${folders//:/:$work/dev} \
+        pkg-config --cflags --libs "$2") || fail "pkg-config does not find $2"
+    # shellcheck disable=SC2086 # the variable must be split into words
+    cc -o "$work/$1" "$work/$1.c" $flags || fail "a program cannot be linked with $2"
+}
+link_example locks raftreplica
+link_example tls raftreplica-tls
 
 # Imitate a package of an older release, which shipped node1.conf as a conffile and had
 # its systemd unit in /lib/systemd.
