@@ -3,32 +3,7 @@
  * expect.h - the conditions that `expect` and `until` test in a scenario.
  *
  * A condition has the form SERVERS.FIELD OPERATOR VALUE, as in S1.commit=2 or
- * S1..S3.role=follower. It must hold on every server named. The fields are:
- *
- *   - `role`: follower, candidate, leader or down.
- *   - `term`: currentTerm.
- *   - `vote`: votedFor, which is a server or none.
- *   - `leader`: the leader that the server knows of, or none.
- *   - `commit`: commitIndex.
- *   - `applied`: lastApplied.
- *   - `first`: the index of the first entry in the log.
- *   - `last`: the index of the last entry in the log.
- *   - `last_term`: the term of the last entry.
- *   - `durable`: the index of the last entry that is on disk.
- *   - `snapshot`: the last index that the snapshot covers.
- *   - `log`: the term of each entry, as in 1,1,4. In (2)4, the first two
- *     entries have been compacted into a snapshot.
- *   - `members`: the configuration, as in S1,S2,S3. A joint configuration is
- *     written S1,S2/S1,S3, and +S4 adds a non-voting member.
- *   - `match[Sx]`: the leader's matchIndex for Sx.
- *   - `next[Sx]`: the leader's nextIndex for Sx.
- *   - `key[NAME]`: the key's value in the state machine, or none.
- *   - `read`: the result of the server's latest `get`. This is the value, none,
- *     refused or pending.
- *   - `in_flight`: how many messages from this server are in flight.
- *
- * The operators are = != < <= > >=. The last four apply only to numbers. On a
- * server that is down, only conditions on `role` can hold.
+ * S1..S3.role=follower. docs/scenarios.md lists the fields.
  */
 #ifndef RAFTSIM_EXPECT_H
 #define RAFTSIM_EXPECT_H

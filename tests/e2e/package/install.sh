@@ -50,6 +50,12 @@ tree=$PWD
         }
     done
 )
+for file in verbs.h expect.h docs/scenarios.md; do
+    [ -s "$root/usr/share/raftsim/$file" ] || {
+        echo "install: the simulator's $file was not installed"
+        exit 1
+    }
+done
 bash tests/e2e/package/completion.sh "$root/usr"
 bash tests/e2e/package/library.sh "$root"
 make -s uninstall DESTDIR="$root" prefix=/usr
