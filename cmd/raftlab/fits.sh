@@ -29,10 +29,11 @@ for header in $(tar -tf $given/headers.tar); do
     }
 done
 # Some archivers and editors replace a link with a copy, which would never be compiled.
+# Git without symbolic links writes the target's path instead, which is harmless.
 # shellcheck disable=SC2013 # the file names contain no spaces
 for file in $(sed -n 's/^file //p' lab.txt); do
     link=yours/${file##*/}
-    [ ! -e "$link" ] || cmp -s "$link" "$file" || {
+    [ ! -e "$link" ] || cmp -s "$link" "$file" || [ "$(cat "$link")" = "../$file" ] || {
         echo "error: $link is no longer a link to $file, and the two differ." \
             "Make sure that your work is in $file, then run:" \
             "mv $link $link.saved && ln -s ../$file $link" >&2
@@ -42,3 +43,4 @@ done
 [ -f "$given/$kind/right" ] || exit 0 # lab 0 has no simulator
 mkdir -p "$B"
 cmp -s "$given/$kind/right" "$B/right" || cp "$given/$kind/right" "$B/right"
+chmod +x "$B/right" # a commit on Windows loses this permission
