@@ -76,6 +76,9 @@ which != "" && /^      +/ {
 END {
     ours = ARGV[2]
     right = ARGV[3]
+    if (!(ours in last)) {
+        exit # the student's run ended before its first event
+    }
     for (at = 1; at <= last[ours]; at++) {
         if (lines[ours, at, "facts"] != lines[right, at, "facts"]) {
             break

@@ -1,0 +1,93 @@
+#!/usr/bin/env bash
+# draw_run.sh - tests what `make grade` and `make story` show a student whose lab fails a
+# scenario or a random run. Lab 5 also gets crashes, a stall and debugging output.
+#   draw_run.sh LAB
+# Environment: B, MAKE.
+# shellcheck source-path=SCRIPTDIR source=../lib/e2e.bash
+. "$(dirname "$0")/../lib/e2e.bash"
+
+number=$1 lab=$work/lab
+export CFLAGS=-Werror # the same flags as labs.sh, so that its build of the lab is reused
+[[ ! -d ${B:=build}/grade/lab ]] || cp -Rp "$B/grade/lab" "$lab"
+sh cmd/raftlab/lab.sh "$number" "$lab" >/dev/null
+cp "$lab/lab.txt" "$work/lab.txt"
+files=$(sed -n 's/^file //p' "$lab/lab.txt")
+functions=$(sed -n 's/() $//; s/() /|/g; s/^ours //p' "$lab/lab.txt")
+page=$lab/build/story.html grade=$work/grade story=$work/story
+
+make_in_lab() { "${MAKE:-make}" --no-print-directory -s -C "$lab" B=build OPTIMIZE=-O1 "$@"; }
+has() { grep -qE -e "$2" "$1" || fail "$1 lacks '$2': $(tail -n 20 "$grade")"; }
+lacks() { ! grep -E -e "$2" "$1" || fail "$1 has '$2'"; }
+
+# Grades the solution with one mistake. Of the tests and scenarios in lab.txt, it keeps the
+# first test and those that match the pattern. Without scenarios, a random run fails.
+grade_with() { # sed-script pattern
+    local file
+    for file in $files; do
+        { echo '#include <stdio.h>' && sed "$1" "$file"; } |
+            sed -E "s/^static (.*[ *]($functions)\()/\1/" >"$work/edited"
+        cmp -s "$work/edited" "$lab/$file" || cp "$work/edited" "$lab/$file"
+    done
+    awk -v kept="$2" '!/^(test|story) / || !count++ || $0 ~ kept' "$work/lab.txt" >"$lab/lab.txt"
+    make_in_lab grade >"$grade"
+    make_in_lab story >"$story"
+    [[ $(tail -n 1 "$grade") == 'Next step: run make story'* ]] || fail "no next step: $(<"$grade")"
+    has "$page" '<text class="title".*>Your Raft'
+    has "$story" '^ *[0-9]+  [a-z]|fails as it starts'
+}
+
+case $number in
+1) mistake='s/r->voted_for = rv->candidate_id;//' ;;
+2) mistake='s/count = r->commit_index -/count = raft_log_last_index(\&r->log) -/' ;;
+3) mistake='s/return raft_max(r->hard_state_seq,/return 0 * raft_max(r->hard_state_seq,/' ;;
+4) mistake='s/^    raft_advance_to_snapshot(r);//' ;;
+5) mistake='s/find_latest(r, from, raft_log_last_index(&r->log),/find_latest(r, from, from,/' ;;
+6) mistake='s/number <= last->sequence_number/number < last->sequence_number/' ;;
+7) mistake='s/^    r->voted_for = RAFT_NO_SERVER;/    r->commit_index = 0;/' ;;
+esac
+grade_with "$mistake" none
+has "$story" 'random seed [0-9]+: '
+# No scenario violates safety with lab 6's mistake, so the grader would prefer the seed.
+((number != 6)) || mistake='s/rule_if(out, CL_4, /rule_if(out, CL_4, true || /'
+grade_with "$mistake" .
+has "$grade" '^Main failure: the test '
+has "$story" '^In a cluster: tests/scenarios/'
+has "$page" '>[0-9]+ FAILS<|fails as it starts'
+has "$page" '<text class="title".*>The reference implementation'
+((number != 6)) || has "$grade" '^Main failure: .* of rule CL_4 '
+((number == 5)) || exit 0
+
+# An assertion fails while a server restarts. Its unfinished state violates nothing.
+lacks "$grade" 'decreased to|at event ,'
+has "$grade" '^In a cluster: tests/scenarios/.*raft/log.c'
+has "$grade" 'raft/membership.c:[0-9]+, in raft_config_after_append\(\)'
+
+# A crash, after more debugging output than fits on a page.
+start='/^void raft_config_after_append/,/^{/'
+grade_with "${start}"'s|^{|{ for (int i = 0; i < 300; i++) { printf("<svg ></script>\\033[2J"); } \
+    if (from > 2) *(volatile int *)(size_t)(8 * from) = 1;|' none
+line=$(grep -n volatile "$lab/raft/membership.c" | cut -d : -f 1)
+has "$grade" 'random seed [0-9]+: '
+has "$grade" "^Your code stops .*raft/membership.c:$line, in raft_config_after_append"
+has "$page" '&lt;svg >&lt;/script>'
+lacks "$page" '</script>'
+lacks "$story" $'\033'
+(($(grep script "$story" | wc -c) <= 4001)) || fail "the student's output is not bounded"
+
+# The lab works if the build with AddressSanitizer fails. A missing page is drawn again.
+rm "$lab/cmd/raftlab/print_stack.h" "$lab"/build/story.*
+make_in_lab story >"$story"
+has "$story" 'random seed [0-9]+: '
+lacks "$story" 'Your code stops'
+
+# Batch grading draws nothing.
+make_in_lab grade JSON=1 >"$grade"
+[[ ! -e $page ]] || fail "batch grading draws a page"
+
+# A stalled random run cannot be shortened.
+grade_with '/^uint64_t raft_quorum_value/,/^{/s/^{/{ return 0;/' none
+has "$page" 'Your Raft: the last 60 of [0-9]+ events'
+has "$story" '^ +match S[0-9]:.* next S[0-9]:'
+(($(wc -l <"$story") < 400)) || fail "the text of a long run is not bounded"
+
+echo "draw_run: make story shows the student's run"

@@ -1,0 +1,33 @@
+#!/usr/bin/env bash
+# folder.sh - checks that a lab's folder survives a course's Git repository and a clone on
+# Windows, and that it can build the server, which grading must not need.
+# Environment: B, MAKE.
+# shellcheck source-path=SCRIPTDIR source=../lib/e2e.bash
+. "$(dirname "$0")/../lib/e2e.bash"
+
+for number in 0 1; do
+    sh cmd/raftlab/lab.sh "$number" "$work/course/lab$number" >/dev/null
+done
+echo '*.o' >"$work/course/.gitignore"
+git -C "$work/course" init -q
+git -C "$work/course" -c core.filemode=false add -A
+git -C "$work/course" -c user.name=test -c user.email=test@example.com commit -qm labs
+git clone -q -c core.autocrlf=true -c core.symlinks=false "$work/course" "$work/student"
+diff -r -x yours "$work"/{course,student}/lab0 || fail "Git changes lab 0"
+diff -r -x yours "$work"/{course,student}/lab1 || fail "Git changes lab 1"
+
+lab=$work/student/lab1
+make_in_lab() { "${MAKE:-make}" --no-print-directory -C "$lab" B=build "$@"; }
+make_in_lab -s build/raft/election.o || fail "the clone does not compile"
+"$lab/build/right" --version >/dev/null || fail "the clone's reference simulator does not run"
+FROM=$lab sh cmd/raftlab/lab.sh 7 "$work/lab7" >/dev/null || fail "lab 7 cannot merge the clone"
+
+make_in_lab -n cluster test >"$work/commands"
+grep -q -- '-o build/release/raftd ' "$work/commands" || fail "make cluster builds no server"
+grep -q run_tests.sh "$work/commands" || fail "make test runs no tests"
+! grep 'rules.sh check' "$work/commands" || fail "make test needs the source of all rules"
+make_in_lab -n grade story >"$work/commands"
+! grep -E 'packages-server|-lcivetweb|-lcjson|-lssl' "$work/commands" ||
+    fail "grading needs the server's libraries"
+
+echo "folder: a lab survives Git, and has the server"
