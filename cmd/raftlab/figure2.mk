@@ -11,6 +11,8 @@ FIGURE2_LOCKSTEP = $(addprefix $(B)/tests/unit/,figure2/test_figure2_lockstep.o 
 	figure2/expect.o figure2/watchdog.o common/main.o) $(B)/libraft.a
 FIGURE2_TESTS = $(addprefix $(B)/tests/figure2/test_figure2_,rules lockstep)
 FIGURE2_LIBS = $(HOMEBREW:%=-L%/lib) $(CMOCKA_LIBS) $(LDLIBS)
+FIGURE16 = $(patsubst %.c,$(B)/%.o,$(wildcard tests/bench/figure16/*.c)) \
+	$(B)/figure16_watchdog.o
 
 ##@ Learn
 figure2: $(B)/figure2 ## watch basic Raft elect, write, crash and repair (needs only a compiler)
@@ -19,6 +21,17 @@ figure2: $(B)/figure2 ## watch basic Raft elect, write, crash and repair (needs 
 $(B)/figure2: $(B)/raft/figure2/demo.o $(FIGURE2)
 	$(call SAY,LINK)
 	$(LINK) $^ $(LDLIBS)
+
+figure16: $(B)/figure16 ## repeat the paper's election experiment (needs only a compiler)
+	@$(B)/figure16 $(B)/figure16.svg
+
+$(B)/figure16: $(FIGURE16) $(FIGURE2)
+	$(call SAY,LINK)
+	$(LINK) $^ -lm $(LDLIBS)
+
+# Unlike the tests' own object, this one does not ask for cmocka.
+$(B)/figure16_watchdog.o: tests/unit/figure2/watchdog.c $(B)/flags
+	$(Q)$(CC) $(ALL_CFLAGS) -c -o $@ $<
 
 $(B)/tests/figure2/test_figure2_rules: $(FIGURE2_RULES)
 $(B)/tests/figure2/test_figure2_lockstep: $(FIGURE2_LOCKSTEP)
@@ -39,11 +52,14 @@ $(B)/lab0_adapter.o: tests/unit/figure2/core_adapter.c $(B)/flags
 -include $(B)/lab0_adapter.d
 
 ##@ Test
-check-figure2: $(B)/figure2 $(FIGURE2_TESTS) ## check that the tests of figure2.c catch each planted bug
+check-figure2: $(B)/figure2 $(B)/figure16 $(FIGURE2_TESTS) ## check that the tests of figure2.c catch each planted bug
 	@B='$(B)' COMPILE='$(CC) $(ALL_CFLAGS) -Iraft/figure2 -w' \
 		LINKER='$(CC) $(OPTIMIZE) $(VARIANT_LDFLAGS) $(LDFLAGS)' \
 		RULES='$(FIGURE2_RULES) $(FIGURE2_LIBS)' \
 		LOCKSTEP='$(FIGURE2_LOCKSTEP) $(FIGURE2_LIBS)' \
 		sh tests/unit/figure2/check.sh
+	@B='$(B)' COMPILE='$(CC) $(ALL_CFLAGS) -Iraft/figure2 -w' \
+		LINKER='$(CC) $(OPTIMIZE) $(VARIANT_LDFLAGS) $(LDFLAGS)' \
+		OBJECTS='$(FIGURE16) -lm $(LDLIBS)' sh tests/bench/figure16/check.sh
 
-.PHONY: figure2 check-figure2
+.PHONY: figure2 figure16 check-figure2
