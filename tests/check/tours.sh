@@ -4,7 +4,8 @@
 # tours.sh - checks the code walkthroughs ("tours") of docs/tour.md, and "The path of a
 # write" in docs/architecture.md. It runs each under gdb, and every function that the
 # text names must really be called. It also follows each walk in order, in one session, as
-# a reader does (step.sh does so for the vote). Part of `make step-check`.
+# a reader does (step.sh does so for the vote, and step_write_check.sh for the leader).
+# Part of `make step-check`.
 # Environment: RAFTD and RAFTSIM (built for debugging), B (the build directory).
 # shellcheck source-path=SCRIPTDIR source=../e2e/lib/e2e.bash
 . "$(dirname "$0")/../e2e/lib/e2e.bash"
@@ -91,6 +92,8 @@ start_node_in_gdb() { # number
 
 write_succeeds() {
     request -L -d '{"x":"1"}' "http://${http[1]}/key"
+    [[ $status == 200 ]] || return 1
+    request -XPUT -d 1 "http://${http[1]}/v1/kv/x"
     [[ $status == 200 ]]
 }
 
@@ -138,14 +141,6 @@ end_walk() { # heading
     assert_stops_in_order "$1" "$work/session"
 }
 
-follow_leader() {
-    start_walk 'Debug the leader' 1 --request-timeout \
-        "$(sed -n 's/^    RAFTD_REQUEST_TIMEOUT=\([0-9]*\).*/\1/p' docs/tour.md)"
-    wait_until 10 is_ready 1 || fail "the leader does not get ready"
-    write_succeeds || true # gdb ends the server just before it responds
-    end_walk 'Debug the leader'
-}
-
 # Node 1 creates the cluster, so node 2 stops when it gets its first entry.
 follow_follower() {
     start_walk 'Debug a follower' 2 "${timing_flags[@]}"
@@ -161,7 +156,6 @@ while IFS= read -r heading; do
     'A vote') check_vote ;;
     'A write')
         check_write
-        follow_leader
         follow_follower
         ;;
     'A membership change')
