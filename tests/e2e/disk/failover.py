@@ -4,24 +4,29 @@ clusters, graceful stops, and election timeouts that are long compared with a lo
 import concurrent.futures
 import os
 import sys
-import time
 
-from cluster import Outcome, until
+from cluster import PATIENCE, Outcome, until
 from faulty_cluster import FaultyCluster
 
 # No overload starts an election at this timeout, and no failover ends within 2 seconds.
 TIMEOUT_MS = 3000
 
 
+def wait_for(what, condition):
+    if not until(condition):
+        raise Outcome("timed out waiting for " + what)
+
+
 def expect_handover_to_g(cluster, make_leader_step_aside):
     """F would win the tie, but is low on space."""
     cluster.begin_faults({"F": "low"})
+    wait_for("F's warning", lambda: "the disk is full" in cluster.log(cluster.number["F"]))
+    wait_for("a write", lambda: cluster.put("k", "last"))
     # The leader learns of F's applied index and of its offer from the same report.
-    until(lambda: "the disk is full" in cluster.log(cluster.number["F"]))
-    cluster.put("k", "last")
-    until(lambda: len({member["applied"] for member in cluster.members()}) == 1)
+    wait_for("F's report",
+             lambda: len({member["applied"] for member in cluster.view("L")["members"]}) == 1)
     make_leader_step_aside()
-    until(lambda: cluster.leader() not in (None, cluster.number["L"]))
+    wait_for("a new leader", lambda: cluster.leader() not in (None, cluster.number["L"]))
     if cluster.leader() != cluster.number["G"]:
         raise Outcome("G did not become the leader")
 
@@ -42,11 +47,12 @@ def holder_of_a_lock_leaves_a_server_that_waits_for_an_election(cluster):
 
 
 def request_waits_for_a_failover_that_takes_longer_than_two_seconds(cluster):
+    term = cluster.view("F")["term"]
     cluster.begin_faults({"L": "dead"})
-    start = time.time()
-    status, body = cluster.request(cluster.number["F"], "GET", "/v1/kv/k")
-    # The test's client gives up after 5 seconds, when the election may still be to come.
-    if status != 200 and time.time() - start < 4:
+    status, body = cluster.request(cluster.number["F"], "GET", "/v1/kv/k", seconds=PATIENCE)
+    # A split vote can make the election outlast the request.
+    vote_was_split = status == 500 and cluster.view("F")["term"] != term
+    if status != 200 and not vote_was_split:
         raise Outcome("status %d: %s" % (status, body))
 
 

@@ -83,8 +83,12 @@ class FaultyCluster(Cluster):
                 and not self.problem(role, "put", "k", value) and self.has(role, value)
                 and not self.problem(role, "status", "--check"))
 
-    def members(self):
-        return json.loads(self.request(self.number["L"], "GET", "/cluster")[1])["members"]
+    def view(self, role):
+        """Returns a server's response to GET /cluster."""
+        status, body = self.request(self.number[role], "GET", "/cluster")
+        if status != 200:
+            raise Outcome("GET /cluster gave status %d" % status)
+        return json.loads(body)
 
     def set_up(self):
         self.publish({})
@@ -92,9 +96,12 @@ class FaultyCluster(Cluster):
             self.boot(n)
         if not all(until(lambda: self.is_serving(role, "before")) for role in ROLES):
             raise Outcome("the cluster did not start")
+        self.assign_roles()
+
+    def assign_roles(self):
         leader = until(self.leader)
         # F comes first in the configuration, so it wins a tie for the leader's succession.
-        order = [int(member["name"][1:]) for member in self.members()]
+        order = [int(member["name"][1:]) for member in self.view("L")["members"]]
         self.number = dict(zip(ROLES, sorted(order, key=lambda n: n != leader)))
 
     def hold_lock(self, first, key, ttl):
