@@ -194,10 +194,20 @@ static bool may_be_missing_data(const struct server *server)
              join_must_yield(server, reason, sizeof reason)));
 }
 
-/* A server that is low on space still serves its clients, so it stays ready. */
+/* A server that is low on space still serves its clients, so it stays ready. It
+ * offers to lead only if the leader itself does not. The disks hold the same
+ * data, so they often run low together, and a leader with a bad certificate
+ * must still find a successor then. */
+static bool has_space_to_lead(const struct server *server)
+{
+    return server->disk_space.state == DISK_SPACE_OK ||
+           (server->disk_space.state == DISK_SPACE_LOW &&
+            !net_offers_to_lead(server->net, server->status.raft.leader_id));
+}
+
 static bool offers_to_lead(const struct server *server)
 {
-    return server->status.ready && server->disk_space.state == DISK_SPACE_OK &&
+    return server->status.ready && has_space_to_lead(server) &&
            !server->stop_requested && !server->declines_to_lead;
 }
 

@@ -15,6 +15,7 @@
 #define CATCHING_UP "catching up with the leader"
 
 static struct server server;
+static struct test_peer *transport;
 static struct server_options options;
 static struct node_fixture node_fixture;
 
@@ -70,10 +71,11 @@ static int set_up(void **state)
     assert_int_equal(temp_dir_create(state), 0);
     node_fixture_create(&node_fixture, &raft_options_default);
     node_fixture_start(&node_fixture, 3);
+    transport = test_peer_create_open(1, 77);
     server = (struct server){
         .options = &options,
         .storage = temp_dir_open(((const struct temp_dir *)*state)->path),
-        .net = test_peer_create_open(1, 77)->net,
+        .net = transport->net,
         .node = node_fixture.node};
     receive_entry(1);
     assert_true(server.status.ready);
@@ -251,11 +253,25 @@ TEST_AROUND(only_a_ready_server_without_other_problems_offers_to_lead, set_up,
         assert_false(offers_to_lead());
         *problems[i] = false;
     }
-    server.disk_space.state = DISK_SPACE_LOW;
+    server.disk_space.state = DISK_SPACE_FULL;
     assert_false(offers_to_lead());
     assert_true(server.status.ready);
     server.disk_space.state = DISK_SPACE_OK;
     assert_true(offers_to_lead());
     hear_of_snapshot(1, 3);
     assert_false(offers_to_lead());
+}
+
+TEST_AROUND(nearly_full_server_offers_to_lead_only_if_the_leader_does_not,
+            set_up, tear_down)
+{
+    struct test_peer *leader = test_peer_create_open(2, 77);
+
+    test_peer_connect_both(transport, leader);
+    server.disk_space.state = DISK_SPACE_LOW;
+    assert_true(offers_to_lead());
+    net_set_offers_to_lead(leader->net, true);
+    UNTIL(net_offers_to_lead(server.net, 2));
+    assert_false(offers_to_lead());
+    assert_true(server.status.ready);
 }
