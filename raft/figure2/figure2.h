@@ -101,8 +101,9 @@ void transmit(const struct message *m);
 /* Saves the persistent state atomically, and returns once it is on disk. */
 void persist(const struct server *s);
 
-/* Applies a committed command to the state machine. The state machine is not
- * saved, so after a reboot all commands are applied again. */
+/* Applies a committed command to the state machine. It must be deterministic,
+ * or the same log would give the servers different states. The state machine is
+ * not saved, so after a reboot all commands are applied again. */
 void apply(const struct server *s, int index, int command);
 
 /* Restarts the election timer with a new random timeout (section 5.2). */

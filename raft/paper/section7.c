@@ -116,7 +116,8 @@ bool install_snapshot(struct server *s, const struct message *m)
 
     if (index <= s->last_applied) {
         /* The request was delayed or duplicated. Loading its snapshot could
-         * undo commands that we have applied since. */
+         * undo commands that we have applied since. (This check is our addition
+         * to Figure 13.) */
         return true;
     }
     /* IS_6: if we have the snapshot's last entry, the entries after it must

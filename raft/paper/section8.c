@@ -9,11 +9,11 @@
  * - A leader passes each such reply to count_heartbeat().
  * In section7.c, it adds the sessions to the snapshot.
  *
- * The goal is linearizability: each request appears to execute exactly once, at
- * some moment between its invocation and its response. Two things stand in the
- * way. A client that gets no response must retry, although its command may have
- * been executed. And a leader that answers a read from its own state machine
- * may not know of the latest writes. */
+ * The goal is linearizability: clients must be unable to tell the cluster from
+ * one server that handles each request once, while its sender waits. Two things
+ * stand in the way. A client that gets no response must retry, although its
+ * command may have been executed. And a leader that answers a read from its own
+ * state machine may not know of the latest writes. */
 #include "sections.h"
 
 /* ---- A write is executed only once --------------------------------------- */
