@@ -171,8 +171,8 @@ static raft_index proven_match(const struct raft *r,
  * AE_1  Reject a leader whose term is older than ours.
  * AE_2  Reject the request if our log has no entry at prev_log_index with term
  *       prev_log_term.
- * AE_3  If one of our entries conflicts with a new one (same index, different
- *       term), delete it and all that follow it.
+ * AE_3  Truncate our log at the first conflict: an index at which our entry and
+ *       the request's have different terms.
  * AE_4  Append the new entries that our log does not have yet.
  * AE_5  Raise commit_index to leader_commit, but not beyond the last new entry.
  *       Any later entries in our log may differ from the leader's.

@@ -216,7 +216,7 @@ static raft_index last_entry_of_term(const struct raft *r, raft_term term,
  * Fast backtracking (end of section 5.3) goes back further. The follower
  * reports the term of its conflicting entry. If we have entries from that term,
  * we resume after the last of them. Otherwise we resume where that term starts
- * in the follower's log. */
+ * in the follower's log. (The paper does not search the leader's log.) */
 static raft_index next_try(const struct raft *r,
                            const struct raft_append_entries_result *result,
                            struct raft_effects *out)

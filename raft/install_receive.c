@@ -84,7 +84,7 @@ static void take_piece(struct raft *r, const struct raft_message *m,
  * IS_1  Reject a leader whose term is older than ours.
  * IS_2  The first chunk (offset 0) starts a new snapshot.
  * IS_3  Store a chunk at its offset, if it directly follows the bytes that we
- *       have.
+ *       have. (The condition is our addition.)
  * IS_4  Reply with the number of bytes stored, and wait for more chunks unless
  *       this chunk is the last.
  *
@@ -180,7 +180,7 @@ static bool continues_log(const struct raft *r, const struct raft_snapshot *s)
  * 5 to 8 of Figure 13, which rules.h calls IS_5 to IS_8:
  *
  * 5. The caller has saved the snapshot. If we have already applied every entry
- *    in it, only compact our log, and stop.
+ *    in it, only compact our log, and stop. (This check is our addition.)
  * 6. If our log has the snapshot's last entry, keep the entries after it.
  * 7. If not, discard the entire log.
  * 8. Reset the state machine and the configuration from the snapshot. */

@@ -2,9 +2,9 @@
  *
  * membership.c - which configuration a server uses (section 6).
  *
- * A server always uses the latest configuration in its log, whether or not it
- * is committed. If that entry is deleted, the server falls back to the previous
- * configuration.
+ * A configuration takes effect on a server when the server appends it, without
+ * waiting for a commit. If that entry is deleted, the one before it applies
+ * again.
  */
 #include <string.h>
 

@@ -54,7 +54,8 @@ bool raft_is_changing(const struct raft *r)
  * must be complete and committed. The leader must also have committed an entry
  * from its own term.
  *
- * The last condition is not in the paper (Ongaro, raft-dev mailing list, 2015).
+ * Neither condition is in the paper. The first is from dissertation 4.3, and
+ * the second is a later correction (Ongaro, raft-dev mailing list, 2015).
  * Another server may hold an uncommitted configuration from an earlier leader.
  * That server could be elected by a majority that does not overlap with a
  * majority of our new configuration. Once we commit an entry from our own term,

@@ -112,7 +112,7 @@ struct raft_install_snapshot {
      * `done` empty. Its caller fills them in from the snapshot file. */
     const uint8_t *bytes;
     uint32_t byte_count;
-    bool done; /* true if this is the last chunk */
+    bool done; /* the snapshot ends with this chunk */
     /* Figure 13's InstallSnapshot does not have the fields below. */
 
     /* True if this InstallSnapshot is only a heartbeat, with no chunk of data.

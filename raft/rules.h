@@ -25,7 +25,9 @@ enum raft_rule_kind {
 
 /* Each row gives a rule's name in the code, its place in the paper, its enum
  * raft_rule_kind and a description. The place Sec541 means section 5.4.1 of the
- * paper. D9.6 means section 9.6 of Ongaro's dissertation. */
+ * paper. D9.6 means section 9.6 of Ongaro's dissertation. A rule that the
+ * paper lacks says so, and has the place of its topic. The properties are
+ * quoted from Figure 3, in shortened form. */
 /* clang-format off */
 #define RAFT_RULES(X) \
   X(PS_1,  "Fig2:PS.1",  GUARD, "A server writes current_term, voted_for and its log to stable storage before it responds.") \
@@ -58,7 +60,7 @@ enum raft_rule_kind {
   X(UP_1,  "Sec541:UP.1",GUARD, "A candidate's log must be as up to date as the voter's: compare the last entries' terms, then the lengths.") \
   X(CM_1,  "Sec542:CM.1",GUARD, "A leader never commits an earlier term's entry by counting replicas.") \
   X(MB_1,  "Sec6:MB.1",  ACT,   "A server uses the latest configuration in its log, whether or not it is committed.") \
-  X(MB_2,  "Sec6:MB.2",  GUARD, "A leader starts a membership change only after committing the previous change and an entry of its own term.") \
+  X(MB_2,  "Sec6:MB.2",  GUARD, "A membership change waits until the last one and a current-term entry are committed. (Not in the paper.)") \
   X(MB_3,  "Sec6:MB.3",  ACT,   "New servers receive the log as non-voting learners until they have caught up.") \
   X(MB_4,  "Sec6:MB.4",  GUARD, "A learner becomes a voter only once it can catch up within an election timeout (dissertation 4.2.1).") \
   X(MB_5,  "Sec6:MB.5",  ACT,   "The leader appends C_old,new. In joint consensus, decisions need majorities of both configurations.") \
@@ -72,9 +74,9 @@ enum raft_rule_kind {
   X(SN_3,  "Sec7:SN.3",  ACT,   "For the first entry after a snapshot, prev_log_term is the snapshot's last_included_term.") \
   X(IS_1,  "Fig13:IS.1", GUARD, "InstallSnapshot from an older term is rejected.") \
   X(IS_2,  "Fig13:IS.2", GUARD, "Only the first chunk (offset 0) starts a new snapshot file.") \
-  X(IS_3,  "Fig13:IS.3", GUARD, "A snapshot chunk is written at its file offset, but only if it directly follows the bytes already stored.") \
+  X(IS_3,  "Fig13:IS.3", GUARD, "A snapshot chunk is written at its offset. It must directly follow the bytes stored so far (our addition).") \
   X(IS_4,  "Fig13:IS.4", ACT,   "If a chunk is not the last, the follower replies and waits for more chunks.") \
-  X(IS_5,  "Fig13:IS.5", GUARD, "A received snapshot replaces the follower's state only if it is newer than that state.") \
+  X(IS_5,  "Fig13:IS.5", GUARD, "A follower saves a received snapshot. It must be newer than the follower's state (our addition).") \
   X(IS_6,  "Fig13:IS.6", GUARD, "If the log contains the snapshot's last entry, the entries after it are retained.") \
   X(IS_7,  "Fig13:IS.7", ACT,   "If the log does not contain the snapshot's last entry, the entire log is discarded.") \
   X(IS_8,  "Fig13:IS.8", ACT,   "A follower that installs a snapshot loads its state machine and configuration from it.") \
@@ -98,7 +100,7 @@ enum raft_rule_kind {
   X(ES,    "Fig3:ES",    PROPERTY, "Election Safety: at most one leader can be elected in a term.") \
   X(LAO,   "Fig3:LAO",   PROPERTY, "Leader Append-Only: a leader never overwrites or deletes entries in its log.") \
   X(LM,    "Fig3:LM",    PROPERTY, "Log Matching: if two logs have an entry with the same index and term, they are identical up to it.") \
-  X(LC,    "Fig3:LC",    PROPERTY, "Leader Completeness: a committed entry is in the log of every later leader.") \
+  X(LC,    "Fig3:LC",    PROPERTY, "Leader Completeness: an entry committed in one term is in the log of the leader of every higher term.") \
   X(SMS,   "Fig3:SMS",   PROPERTY, "State Machine Safety: no two servers apply different entries at the same index.")
 /* clang-format on */
 

@@ -4,8 +4,8 @@
  * in the paper, which assumes that stable storage never fails.)
  *
  * A voter protects the entries that it has acknowledged, by refusing any
- * candidate that lacks them (section 5.4.1). A server that has lost entries can
- * no longer make that comparison. But it knows that it acknowledged them no
+ * candidate whose log is behind (section 5.4.1). A server that has lost entries
+ * can no longer make that comparison. But it knows that it acknowledged them no
  * later than its term at the time of the loss, say 5. A log that ends in term 6
  * or later came from a leader of that term, and so has every entry that was
  * committed up to term 5 (Leader Completeness). Voting for a candidate with

@@ -21,7 +21,7 @@ const goals = [
       return seen.crashed && leaders().some(({id}) => id !== seen.crashed);
     }],
   ['Commit a write', 'Press “Client writes”. The leader sends the new entry to its followers. Once three of the five servers have stored the entry, it is committed. Its box then turns solid.',
-    'Three of the five servers have stored the new entry. They will not vote for a candidate that lacks it. That leaves such a candidate at most two votes, and it needs three. Every future leader will therefore have the entry.',
+    'Three of the five servers have stored the new entry. They will not vote for a candidate that lacks it. That leaves such a candidate at most two votes, and it needs three. The leader of every higher term will therefore have it.',
     () => leaders().some(({log, committed}) => log.slice(0, committed).some(([, mark]) => mark === ' '))],
   ['Split the vote', 'Click any crashed server to restart it, then press “Split the vote”. The leader crashes, and the two servers drawn next to it become candidates at the same time.',
     'Neither candidate has a majority, so this term has no leader. Election timeouts are random, so one server will probably time out first and win the next term.',
