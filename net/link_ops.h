@@ -13,9 +13,9 @@ enum { NET_LINK_INBOUND = -1 };
 
 /* Reasons to close a connection whose TLS handshake failed. They mean that a
  * server is misconfigured, so net/ logs them as warnings. */
-#define NET_LINK_PEER_WITHOUT_TLS \
-    "the peer does not use TLS. " \
-    "You may have given its HTTP address, not its Raft address"
+#define NET_LINK_PEER_WITHOUT_TLS  \
+    ("the peer does not use TLS. " \
+     "You may have given its HTTP address, not its Raft address")
 #define NET_LINK_NO_COMMON_KEY "no TLS key in common"
 
 /* The operations of an encryption layer, such as TLS. Only the thread that owns
