@@ -66,7 +66,7 @@ in_own_shell() { # command
     (
         eval "$(<variables)"
         eval "$1"
-    )
+    ) || fail "on ${PWD##*/}: $1"
     [[ $1 != export* ]] || echo "$1" >>variables
 }
 
