@@ -69,7 +69,7 @@ mkfifo "$work/log"
 ) &
 exec 9>"$work/log"
 
-# Port 0 stands for any free port. The request timeout is the longest that raftd allows.
+# Port 0 stands for any free port. A request may take ten minutes, the most that raftd allows.
 flags="--id tour --haddr 127.0.0.1:0 --raddr 127.0.0.1:0 --http-workers 2"
 flags="$flags --request-timeout 600000 --bootstrap $work/data"
 hint='Try: tbreak submit_command, continue, bt. See Debug the leader in docs/tour.md.'

@@ -32,7 +32,7 @@ start_session() { # method, commands
 }
 
 await_output() { # pattern
-    wait_until 60 grep -q "$1" "$work/session" ||
+    wait_until 15 grep -q "$1" "$work/session" ||
         fail "$DEBUGGER does not print $1: $(<"$work/session")"
 }
 
@@ -41,7 +41,7 @@ data_is_deleted() { ! compgen -G "$work/step-write.*" >/dev/null; }
 
 assert_nothing_is_left() { # how the session ended
     exec 7>&-
-    wait_until 20 data_is_deleted || fail "$DEBUGGER: the server or its data outlives $1"
+    wait_until 5 data_is_deleted || fail "$DEBUGGER: the server or its data outlives $1"
     wait "$session" || true
 }
 
