@@ -122,8 +122,8 @@ static void draw_leases(struct chaos *chaos)
     struct cluster_settings *s = &chaos->settings;
 
     /* Choices about leader leases use their own random generator. Extra draws
-     * from the main generator would shift all its later numbers. The seeds
-     * listed in docs/mutants.md would then no longer reproduce their bugs. */
+     * from the main generator would shift all its later numbers, and existing
+     * seeds would no longer replay. */
     chaos->lease_random.state = ~chaos->plan->seed;
     s->options.max_promise_ticks = 0;
     chaos->profile.leases =
