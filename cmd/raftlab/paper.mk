@@ -6,7 +6,7 @@
 PAPER = $(patsubst %,$(B)/raft/paper/section%.o,5 6 7 8)
 PAPER_SUPPORT = $(B)/raft/paper/print.o $(addprefix $(B)/tests/unit/,paper/expect.o common/main.o)
 PAPER_RULES = $(B)/tests/unit/paper/harness.o $(PAPER_SUPPORT)
-PAPER_RANDOM = $(patsubst %.c,$(B)/%.o,\
+PAPER_RANDOM = $(patsubst %.c,$(B)/%.o,tests/unit/figure2/watchdog.c \
 	$(wildcard tests/unit/paper/cluster*.c tests/unit/paper/checker*.c)) $(PAPER_SUPPORT)
 PAPER_RULE_SOURCES = $(sort $(wildcard tests/unit/paper/test_paper_section*.c))
 PAPER_RULE_TESTS = $(PAPER_RULE_SOURCES:tests/unit/%.c=$(B)/tests/%)
@@ -36,7 +36,7 @@ $(PAPER_TESTS): $(B)/tests/%: $(B)/tests/unit/%.o $(PAPER)
 test-rules $(if $(TEST),step): $(PAPER_RULE_TESTS)
 
 ##@ Test
-check-figure2: check-paper check-extend
+check-figure2: check-paper check-extend check-story
 check-paper: $(B)/paper $(PAPER_TESTS) $(B)/tests/unit/paper/figure2_only.o $(B)/libraft.a ## check that the tests of raft/paper/ catch each planted mistake
 	@B='$(B)' COMPILE='$(CC) $(ALL_CFLAGS) -Iraft/paper -g0 -w' \
 		LINKER='$(CC) $(OPTIMIZE) $(VARIANT_LDFLAGS) $(LDFLAGS)' \
@@ -45,10 +45,13 @@ check-paper: $(B)/paper $(PAPER_TESTS) $(B)/tests/unit/paper/figure2_only.o $(B)
 
 check-extend: | $(B)/packages-tests ## test `make extend` in a folder of lab 0
 	@B='$(B)' CC='$(CC)' MAKE='$(MAKE)' sh tests/unit/paper/check_extend.sh
+
+check-story: | $(B)/packages-tests ## test `make story` and `make paper` in a folder of lab 0
+	@B='$(B)' CC='$(CC)' MAKE='$(MAKE)' bash tests/e2e/labs/lab0_story.sh
 endif
 
 extend:
 	@echo "Run make extend in the folder of lab 0, which make lab N=0 creates." >&2
 	@exit 1
 
-.PHONY: extend paper check-paper check-extend
+.PHONY: extend paper check-paper check-extend check-story

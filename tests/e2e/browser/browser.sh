@@ -14,7 +14,7 @@
 start_cluster 3 ${LAB:+--lab --heartbeat 200 --election-timeout 600}
 export WORK=$work HTTP="${http[*]}" PIDS="${pid[*]}"
 export PYTHONPATH=${BASH_SOURCE%/*} PYTHONDONTWRITEBYTECODE=1
-(($#)) || set -- playground display slides without goals core live
+(($#)) || set -- playground display slides without goals story core live
 # Keep Python's stderr, but hide the shell's notices about servers that a test
 # killed.
 { python3 -m unittest "$@" 2>&3; } 3>&2 2>/dev/null

@@ -47,6 +47,8 @@ struct story_event {
     int newer_requests; /* how many the client has begun since this one */
 };
 
+/* Returns how many seeds the test may skip, because they have been tried. */
+int story_skipped_seeds(void);
 void story_start(struct story_setup setup);
 
 /* Call one of the first two before a handler, and the third after its checks.

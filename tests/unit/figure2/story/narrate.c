@@ -84,13 +84,29 @@ static bool has_room(void)
     return shown_count - part_start < MAX_IN_ROUND;
 }
 
+/* Returns the kind of event that began a shown chain of messages. */
+static enum story_call origin_of(const struct step *step)
+{
+    while (number_in_story(step->cause) > 0) {
+        step = &shown[number_in_story(step->cause) - 1];
+    }
+    return step->event.call;
+}
+
+static bool is_like_current(const struct step *s)
+{
+    return s->event.call == current.event.call &&
+           s->event.id == current.event.id &&
+           s->event.client == current.event.client && s->from == current.from &&
+           s->type == current.type &&
+           (origin_of(s) == CALL_REQUEST) ==
+               (origin_of(&current) == CALL_REQUEST);
+}
+
 static bool is_repetition(void)
 {
-    for (const struct step *s = shown + part_start; s < shown + shown_count;
-         s++) {
-        if (s->event.call == current.event.call &&
-            s->event.id == current.event.id && s->from == current.from &&
-            s->type == current.type) {
+    for (int i = part_start; i < shown_count; i++) {
+        if (is_like_current(&shown[i])) {
             return true;
         }
     }
@@ -116,24 +132,29 @@ static bool is_worth_showing(void)
     const bool acts = effects_include_change() || effects_include_message();
 
     if (part == STEPS) {
-        /* In a short run, the failure needs even a timer that does nothing. */
-        const bool is_needed =
-            !told->is_whole_test && told->count <= MAX_SHOWN_STEPS;
+        /* If a short run still has a timer that does nothing, that is part of
+         * the failure. Before a stall, it may only shift the other timers. */
+        const bool is_needed = !told->is_whole_test && !told->result.is_stall &&
+                               told->count <= MAX_SHOWN_STEPS;
 
-        return acts || call == CALL_MESSAGE || (is_needed && call != CALL_BOOT);
+        return acts || call == CALL_MESSAGE || call == CALL_NEW_REQUEST ||
+               (is_needed && call != CALL_BOOT);
     }
-    if (call == CALL_BOOT) {
-        return false;
+    if (part == OPENING && call == CALL_HEARTBEAT_TIMEOUT) {
+        return effects_include_change();
     }
-    if (part == OPENING && effects_include_change()) {
-        return true;
-    }
-    if (is_repetition() ||
-        (part == OPENING && call == CALL_HEARTBEAT_TIMEOUT)) {
+    if (call == CALL_BOOT || is_repetition()) {
         return false;
     }
     if (call == CALL_MESSAGE) {
-        return number_in_story(current.cause) > part_start;
+        return number_in_story(current.cause) > part_start ||
+               (part == OPENING && effects_include_change());
+    }
+    if (call == CALL_ELECTION_TIMEOUT && part == ROUND &&
+        stall_leader() != NOBODY) {
+        /* It is normal for a removed server to time out. */
+        return acts && (subject_members(subject_server(stall_leader())) &
+                        (1 << current.event.id)) != 0;
     }
     return acts || should_have_acted();
 }
@@ -198,6 +219,7 @@ void narrate_begin(const struct step *step, const struct message *m)
         begin_part(ROUND, text_of("Later, events like these repeat."));
         stall_remember();
     }
+    stall_observe(step->event.id);
     current = *step;
     is_watching = has_room();
     if (!is_watching) {
@@ -280,6 +302,9 @@ void narrate(const struct trace *run)
         put_record("detail", "The same events do not always end alike. Look "
                              "for a variable that is not initialized.");
     } else if (functions_stack().chars[0] != '\0') {
-        put_record("detail", "Your code was in %s.", functions_stack().chars);
+        put_record("detail", "%s %s.",
+                   result->is_crash ? "Your code was in"
+                                    : "The test noticed this in a call from",
+                   functions_stack().chars);
     }
 }

@@ -93,13 +93,14 @@ function linesAfter(event, i) {
 
 function arrowTo(event) {
   const cause = events[event.cause - 1];
-  return shape('path', {class: 'arrow', d: `M${x(cause.id)} ${y(cause)}L${x(event.id)} ${y(event)}`});
+  const line = `M${x(cause.id)} ${y(cause)}L${x(event.id)} ${y(event)}`;
+  return shape('path', {class: 'arrow', d: line});
 }
 
 function dotOf(event) {
   const {role, current_term: term} = event.servers[event.id];
   return [
-    shape('circle', {cx: x(event.id), cy: y(event), r: RADIUS, fill: colorOf(term), stroke: '#333'}),
+    shape('circle', {cx: x(event.id), cy: y(event), r: RADIUS, fill: colorOf(term)}),
     shape('text', {x: x(event.id), y: y(event) + 4}, role[0].toUpperCase() + term),
   ];
 }
@@ -168,7 +169,9 @@ function show(i) {
 }
 
 function onKey(press) {
-  const steps = {ArrowLeft: -1, ArrowUp: -1, ArrowRight: 1, ArrowDown: 1, Home: -Infinity, End: Infinity};
+  const steps = {
+    ArrowLeft: -1, ArrowUp: -1, ArrowRight: 1, ArrowDown: 1, Home: -Infinity, End: Infinity,
+  };
   if (press.key in steps && !press.altKey && !press.metaKey) {
     press.preventDefault();
     show(position + steps[press.key]);

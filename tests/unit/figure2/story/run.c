@@ -113,6 +113,11 @@ static int ticket_of_step(const struct step *step)
 
 /* ---- Recording ----------------------------------------------------------- */
 
+int story_skipped_seeds(void)
+{
+    return recording->skipped_seeds;
+}
+
 void story_start(struct story_setup setup)
 {
     recording->setup = setup;
@@ -266,6 +271,7 @@ void run_play(const struct trace *run)
     recording->recovery_seed = run->recovery_seed;
     recording->patience = run->patience;
     recording->is_whole_test = run->is_whole_test;
+    recording->skipped_seeds = run->skipped_seeds;
     if (run->is_whole_test) {
         whole_test(NULL);
         return;

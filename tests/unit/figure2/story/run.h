@@ -32,11 +32,13 @@ struct result {
     int stage_start; /* the number of events before the last stage */
 };
 
+/* All that is needed to repeat a run. */
 struct trace {
     struct story_setup setup;
     /* If not 0, subject_recover() follows the steps, with these arguments. */
     int recovery_seed, patience;
     bool is_whole_test; /* The test itself runs in place of the steps. */
+    int skipped_seeds;  /* of the whole test */
     struct result result;
     int count;
     struct step steps[MAX_STEPS];

@@ -16,7 +16,9 @@
 
 enum {
     CPU_SECONDS = 15,
-    MAX_STEPS_FOR_PAIRS = 60,
+    SHORT_ENOUGH = 20, /* With more steps, other seeds are tried. */
+    MAX_SEEDS = 8,
+    MAX_STEPS_FOR_PAIRS = 30,
     RECOVERY_SEEDS = 10,
     SHORT_PATIENCE = 6,     /* percent; it makes the search faster */
     STEPS_INTO_STALL = 2000 /* how much of the stalled stage is kept at first */
@@ -204,12 +206,12 @@ static bool reproduce(void)
     return false;
 }
 
-const struct trace *shrink(const struct trace *original)
+/* Shrinks one seed's run into `best`. Returns false if no replay fails. */
+static bool shrink_seed(const struct trace *run)
 {
-    deadline = cpu_seconds() + CPU_SECONDS;
-    run_copy(&best, original);
+    run_copy(&best, run);
     if (!reproduce()) {
-        return original;
+        return false;
     }
     for (int before = MAX_STEPS + 1; best.count < before;) {
         before = best.count;
@@ -218,5 +220,38 @@ const struct trace *shrink(const struct trace *original)
     /* A cluster that is merely slow must not pass for a stalled one. */
     run_copy(&candidate, &best);
     candidate.patience = 100;
-    return candidate_fails_alike() ? &best : original;
+    return candidate_fails_alike();
+}
+
+/* Replaces *run with that of the next seed that fails, if there is one. */
+static bool find_next_failure(struct trace *run)
+{
+    run->skipped_seeds = run->setup.seed;
+    run_in_child(run);
+    run_copy(run, recording);
+    return run->result.headline.chars[0] != '\0' &&
+           run->setup.seed > run->skipped_seeds;
+}
+
+const struct trace *shrink(struct trace *original)
+{
+    static struct trace next, shortest;
+    const struct trace *result = original;
+
+    deadline = cpu_seconds() + CPU_SECONDS;
+    run_copy(&next, original);
+    for (int i = 0; i < MAX_SEEDS; i++) {
+        if (differ_only_in_numbers(next.result.headline.chars,
+                                   original->result.headline.chars) &&
+            shrink_seed(&next) && best.count <= result->count) {
+            run_copy(&shortest, &best);
+            run_copy(original, &next);
+            result = &shortest;
+        }
+        if (result->count <= SHORT_ENOUGH || !has_time() ||
+            !find_next_failure(&next)) {
+            break;
+        }
+    }
+    return result;
 }

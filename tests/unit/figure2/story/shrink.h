@@ -7,8 +7,10 @@
 
 #include "tests/unit/figure2/story/run.h"
 
-/* Returns a run that fails in the same way as `original`, or that run itself if
- * no replay does. The search stops after about 15 seconds of CPU time. */
-const struct trace *shrink(const struct trace *original);
+/* Returns a run that fails in the same way as *original, a whole test. If a
+ * later seed gives a shorter one, *original becomes that seed's run. If no
+ * replay fails, returns `original`. The search stops after about 15 seconds of
+ * CPU time. */
+const struct trace *shrink(struct trace *original);
 
 #endif

@@ -9,6 +9,7 @@
 
 static struct server earlier[MAX_SERVERS + 1];
 static bool has_earlier;
+static int campaigners; /* the servers that have been candidates since then */
 
 int stall_leader(void)
 {
@@ -31,6 +32,13 @@ void stall_remember(void)
     has_earlier = true;
     for (int id = 1; id <= MAX_SERVERS; id++) {
         earlier[id] = *subject_server(id);
+    }
+}
+
+void stall_observe(int id)
+{
+    if (has_earlier && subject_server(id)->role != FOLLOWER) {
+        campaigners |= 1 << id;
     }
 }
 
@@ -70,6 +78,29 @@ static int matching_index(const struct server *leader, const struct server *s)
     return index;
 }
 
+/* Finishes the sentence "It waits for entry N". */
+static const char *replication_obstacle(const struct server *leader, int id,
+                                        int matching)
+{
+    const int next = leader->next_index[id];
+
+    if (next < 1) {
+        return ", but its next_index is below 1. A new leader initializes that "
+               "for every server that is or may become a member";
+    }
+    if (next <= matching) {
+        return ", but the replies do not raise next_index that far (LDR_3A)";
+    }
+    if (next <= subject_log_base(leader)) {
+        return ", which only the leader's snapshot has (SN_2)";
+    }
+    if (next - 1 > matching) {
+        return ", but next_index is beyond that, and only a rejection lowers "
+               "it (LDR_3B)";
+    }
+    return ", which the leader should send next (LDR_3)";
+}
+
 static void explain_follower(const struct server *leader, int id)
 {
     const struct server *s = subject_server(id);
@@ -80,11 +111,8 @@ static void explain_follower(const struct server *leader, int id)
         id, leader->next_index[id], leader->match_index[id], matching);
 
     if (matching < goal->last_index) {
-        text_add(&text, "It waits for S%d to bring it entry %d%s.", leader->id,
-                 matching + 1,
-                 matching < subject_log_base(leader)
-                     ? ", which only the snapshot has (SN_2)"
-                     : " (LDR_3)");
+        text_add(&text, "It waits for entry %d%s.", matching + 1,
+                 replication_obstacle(leader, id, matching));
     } else if (leader->match_index[id] < goal->last_index) {
         text_add(&text, "S%d still waits to learn that from a reply (LDR_3A).",
                  leader->id);

@@ -8,9 +8,10 @@
 /* Returns the leader with the highest term, or NOBODY. */
 int stall_leader(void);
 
-/* Call the first a few heartbeats before the second. Only work that has been
- * outstanding since then counts as stuck. */
+/* Call the first a few heartbeats before the last, and the second for each
+ * event. Only work that has been outstanding all that time counts as stuck. */
 void stall_remember(void);
+void stall_observe(int id);
 void stall_explain(void);
 
 #endif

@@ -17,7 +17,7 @@ build() { # argument...
 
 # Runs a program, and keeps the end of its output. Sets $status.
 passes() { # seconds command...
-    (ulimit -t "$1" && FIGURE2_WATCHDOG=1 exec "${@:2}") </dev/null 2>&1 |
+    (ulimit -S -t "$1" && FIGURE2_WATCHDOG=1 exec "${@:2}") </dev/null 2>&1 |
         tail -c 100000 | tr -cd '\n -~' >"$work/output"
     status=${PIPESTATUS[0]}
     ((status == 0))
@@ -47,9 +47,10 @@ locate_crash() { # program argument...
     ASAN_OPTIONS=detect_leaks=0:handle_abort=1:handle_segv=2:handle_sigfpe=2 \
         passes "$seconds" env -u FIGURE2_WATCHDOG "$work/asan/$1" "${@:2}" || true
     awk -v place="${yours##*/}:[0-9]+" '
-        sub(/.*ERROR: AddressSanitizer: /, "") { error = $1 }
+        sub(/.*ERROR: AddressSanitizer: /, "") { error = $1; sub(/:$/, "", error) }
         error != "" && $1 ~ /^#[0-9]/ && match($0, place) {
-            print "AddressSanitizer reports " error " in " $4 "(), at " substr($0, RSTART, RLENGTH) "."
+            print "AddressSanitizer reports " error " in " $4 "(), at " \
+                substr($0, RSTART, RLENGTH) "."
             exit
         }' "$work/output"
 }
@@ -61,7 +62,9 @@ run_rule_tests() {
     for name in $(tests_of "$rules" ''); do
         ! passes 1 "$B/tests/$rules" "$name" || continue
         failed_rule=${failed_rule:-$name}
-        ((++count > 3)) || printf 'rule\t%s: %s\n' "$name" "$(reason_of_failure)"
+        ((++count <= 3)) || continue
+        printf 'rule\t%s: %s %s\n' "$name" "$(reason_of_failure)" \
+            "$(grep -m 1 '^About: ' "$work/output" | cut -c 1-400)"
     done
     ((count <= 3)) || printf 'rule\tand %d more\n' $((count - 3))
 }
@@ -100,14 +103,19 @@ print_page() {
 tell_story() { # test
     echo "Shortening the run of $yours that fails..."
     build "$B/$teller"
-    if ! nm -P -t x "$B/$teller" |
-        (ulimit -S -t $((3 * seconds)) && exec "$B/$teller" tell "$1" "$work/run") >>"$work/records"; then
-        echo "The failure does not repeat. Look for a variable that is not initialized, or for slow code."
+    status=0
+    nm -P -t x "$B/$teller" |
+        (ulimit -S -t $((3 * seconds)) && exec "$B/$teller" tell "$1" "$work/run") \
+            >>"$work/records" || status=$?
+    ((status <= 1)) || exit "$status"
+    if ((status == 1)); then
+        echo "The failure does not repeat. Look for a variable that is not initialized."
         show_test "$random" "$1" "$seconds"
         return
     fi
     if grep -aq '^failure.The last event crashes' "$work/records"; then
-        locate_crash "$teller" replay "$1" "$work/run" | awk '{ print "detail\t" $0 }' >>"$work/records"
+        locate_crash "$teller" replay "$1" "$work/run" |
+            awk '{ print "detail\t" $0 }' >>"$work/records"
     fi
     print_page >"$B/story.html"
     awk -f $here/text.awk "$work/records" | tee "$B/story.txt"
@@ -128,10 +136,15 @@ examine() { # section
     build "$B/tests/$rules" "$B/tests/$random"
     run_rule_tests >"$work/records"
     for name in $(tests_of "$random" "$prefix"); do
-        if ! passes "$seconds" "$B/tests/$random" "$name"; then
+        ! passes "$seconds" "$B/tests/$random" "$name" || continue
+        if ((status == 152)); then # SIGXCPU
+            echo "The test $name takes over $seconds seconds."
+            echo "Look for slow code, a flood of messages, or too much printing."
+            awk -f $here/text.awk "$work/records"
+        else
             tell_story "$name"
-            exit
         fi
+        exit
     done
     if [[ -n $failed_rule ]]; then
         echo "No random run of $yours fails, so there is no diagram."

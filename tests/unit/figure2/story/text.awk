@@ -64,15 +64,15 @@ $1 == "printed" { events = events EFFECT "| " $2 "\n" }
 $1 == "state" { states[$2] = server("S" $2) }
 $1 == "correct" { states[$2] = states[$2] server("S" $2 " in the core, which is correct") }
 $1 == "stall" { stall = stall wrapped("  - ", "    ", $2) }
-$1 == "failure" || $1 == "detail" { failure = failure wrapped("", "", $2) }
+$1 == "failure" || $1 == "detail" { failure = failure wrapped("  ", "  ", $2) }
 
 END {
     for (id = 1; id <= 9; id++) {
         servers = servers states[id]
     }
-    print_part("Rule tests that fail:\n", rules)
     print_part("", events ran)
     print_part("The servers at the end:\n", servers)
-    print_part("", failure)
+    print_part("Rule tests that fail:\n", rules)
+    print_part("Why the run above fails:\n", failure)
     print_part("Who waits for whom:\n", stall)
 }

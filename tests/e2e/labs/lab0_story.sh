@@ -1,0 +1,215 @@
+#!/usr/bin/env bash
+# lab0_story.sh - uses `make story` and `make paper` as a student of lab 0 would: `make
+# check-story`. tests/e2e/browser/story.py tests the page.
+# Environment: B, the build directory; CC; MAKE.
+set -eu
+export LC_ALL=C
+
+: "${B:=build}" "${CC:=cc}" "${MAKE:=make}"
+# shellcheck source=tests/unit/figure2/bugs.sh
+. tests/unit/figure2/bugs.sh
+work=$B/check-story
+lab="$work/Ann's clone/lab"
+output=$work/output
+figure2=raft/figure2/figure2.c
+extended=raft/paper/extended.c
+export FIGURE2_SEEDS=4 PAPER_SEEDS=6
+
+fail() { # message
+    cat "$output"
+    echo "check-story: $1"
+    exit 1
+}
+
+try_make() { # argument...
+    "$MAKE" --no-print-directory -s -C "$lab" B=build OPTIMIZE='-O0 -g' CFLAGS=-Werror "$@" \
+        >"$output" 2>&1
+}
+
+run_make() { # argument...
+    try_make "$@" || fail "make $* fails"
+}
+
+# Checks the output as a single line, so that its line breaks do not matter.
+says() { # pattern...
+    local pattern
+    for pattern in "$@"; do
+        tr -s ' \n' '  ' <"$output" | grep -aq -- "$pattern" || fail "the output lacks: $pattern"
+    done
+}
+
+has_at_most() { # events
+    (($(grep -Ec '^ *[0-9]+\. ' "$output") <= $1)) || fail "the story has over $1 events"
+}
+
+ends_with_next_step() { # command
+    [[ $(grep -c '^Next step' "$output") == 1 ]] || fail "there is not exactly one next step"
+    grep -v '\*\*\*' "$output" | tail -n 1 | grep -q "^Next step: run $1" ||
+        fail "the last line does not recommend $1"
+}
+
+# Makes the standard input one of the lab's files. Timestamps can be coarse, so this also
+# removes what was built from it.
+write() { # file
+    cat >"$lab/$1"
+    find "$lab/build" -type f \( -path "*/${1%.c}.o" -o -perm -100 \) -exec rm {} +
+}
+
+write_figure2() { # sed script
+    { printf '#include <%s.h>\n' stdio string && sed "$1" $figure2; } | write $figure2
+}
+
+write_extension() { # sed script
+    sed -e '/#include "sections.h"/d' -e "$1" raft/paper/sections.h raft/paper/section?.c |
+        write $extended
+}
+
+# All the tests work in a clone that is made as on Windows, of a course that ignores *.o.
+clone_lab() {
+    sh cmd/raftlab/lab.sh 0 "$work/course/lab" >/dev/null
+    echo '*.o' >"$work/course/.gitignore"
+    git -C "$work/course" init -q
+    git -C "$work/course" add -A
+    git -C "$work/course" -c user.name=Ann -c user.email=ann@example.com commit -qm lab
+    git clone -q -c core.autocrlf=true -c core.symlinks=false "$work/course" "${lab%/lab}"
+    find "$lab" -type f -exec chmod a-x {} +
+    mkdir "$lab/build"
+}
+
+wrong_use_is_explained() {
+    ! try_make story SECTION=9 || fail "section 9 is accepted"
+    says 'SECTION must be'
+    ! try_make paper || fail "make paper runs without an extension"
+    says 'run make extend'
+}
+
+failure_is_shortened_and_names_the_function() {
+    plant_bug truncates-without-a-conflict | write $figure2
+    run_make grade
+    ends_with_next_step 'make story'
+    ! nm "$lab/build/tests/figure2/test_figure2_lockstep" | grep ' _*story_' ||
+        fail "the graded program records its events"
+    run_make story
+    has_at_most 8
+    says 'Seed 1 fails after [0-9]\{3\} events' 'on_message() from S. (event .): AppendEntries' \
+        'append_entries() sets last_index 2->1' 'which is correct: [^:]* last_index=2' \
+        'Rule tests that fail: ae3_' 'Likely rule: AE_3'
+    ! grep '.\{81\}' "$lab/build/story.txt" || fail "a line is wider than a terminal"
+}
+
+unsaved_state_is_shown() {
+    plant_bug sends-before-it-persists | write $figure2
+    run_make story
+    says 'not yet on disk: voted_for' 'in a call from on_message() > send_to()'
+}
+
+stall_shows_one_round_and_who_waits() {
+    plant_bug next-index-never-decreases | write $figure2
+    run_make story
+    has_at_most 20
+    says 'repeat\. .*success=false .* sends nothing ran: on_message, on_append_entries_reply' \
+        'first uncommitted entry is 1' '(next_index 2, match_index 0) .* for entry 1.*(LDR_3B)'
+    ! grep -A 1 'timeout()$' "$output" | grep 'sends nothing' || fail "an idle timer is shown"
+}
+
+crash_names_its_seed_and_line() {
+    local line
+    write_figure2 's/s->voted_for = m->from;/memset(s->log, 0, (size_t)m->term << 30);/'
+    line=$(grep -n memset "$lab/$figure2" | cut -d : -f 1)
+    CPPFLAGS=-w run_make story
+    says 'Seed 1 fails' 'The last event crashes' 'was in on_message() > request_vote()'
+    if echo 'int main(void) { return 0; }' |
+        $CC -fsanitize=address -x c -o "$work/probe" - 2>/dev/null && "$work/probe"; then
+        says "AddressSanitizer reports .* request_vote(), at figure2.c:$line"
+    fi
+
+    rm -rf "$lab/build/story/asan"
+    printf '%s\n' 'case "$*" in *=address*) exit 1 ;; esac' "exec $CC \"\$@\"" >"$lab/no-asan"
+    run_make story CC='sh no-asan'
+    says 'request_vote()\. To step through it'
+}
+
+endless_printing_is_bounded_and_stays_text() {
+    write_figure2 's|^    s->last_index++;|while (command < 42) { puts("</script>\\033[2J\\t"); } &|'
+    run_make story
+    says 'never ends' 'was in on_client_command()' '| </script> \[2J' 'the rest is left out'
+    [[ $(grep -c '</script>' "$output") == 8 ]] || fail "the output is not cut after 8 lines"
+    [[ $(grep -c '</script>' "$lab/build/story.html") == 1 ]] || fail "the page has it as markup"
+}
+
+run_that_cannot_be_replayed_is_told_as_it_is() {
+    write_figure2 's/^    s->current_term++;/static int n; s->current_term += 1 + (++n == 150);/'
+    run_make story
+    says 'could not be shortened' 'on_election_timeout() sets' 'Likely rule: CND_1'
+    has_at_most 100
+}
+
+rule_test_alone_is_shown_with_its_source() {
+    write_figure2 's/s->last_index == MAX_LOG) {/s->last_index == MAX_LOG) { return s->role == LEADER;/'
+    run_make story
+    says 'No random run' 'TEST(ldr2_.* => ' 'Expected: a leader whose log has MAX_LOG'
+    [[ ! -e $lab/build/story.html ]] || fail "the page of an earlier failure remains"
+}
+
+extension_failure_is_shortened() {
+    write_extension 's/acked_round\[m->from\] = m->round/& + 1/'
+    ! try_make extend || fail "make extend passes"
+    ends_with_next_step 'make story SECTION=8 PAPER_SEEDS=6'
+    run_make story SECTION=8
+    has_at_most 12
+    says 'count_heartbeat() sets acked_round\[.\] 0->2' 'leader_id 0->'
+}
+
+extension_stall_names_the_waiting_client() {
+    write_extension 's/^        if (read->round > 0/& \&\& client < MAX_CLIENTS/'
+    run_make story SECTION=8
+    has_at_most 20
+    says 'This shortened run' 'with the configuration STABLE' 'Client 4 waits .* response is due'
+}
+
+demo_runs_the_extension() {
+    write_extension 's/if (entry.serial > session->serial)/if (true)/'
+    run_make paper
+    says 'S5 -> client 1, serial number 1: x=20'
+}
+
+correct_solutions_raise_no_alarm() {
+    local file
+    write_figure2 ''
+    write_extension ''
+    run_make story
+    says 'section 5\. .* section 8\. There is no failure'
+
+    write tests/unit/figure2/story/main.c <tests/e2e/labs/false_alarms.c
+    for file in $figure2 tests/unit/figure2/solutions/*.c; do
+        write $figure2 <"$file"
+        replays_pass lab0 "$file"
+    done
+    replays_pass extension raft/paper/
+    for file in tests/unit/paper/solutions/*.c; do
+        write $extended <"$file"
+        replays_pass extension "$file"
+    done
+}
+
+replays_pass() { # lab0|extension solution
+    run_make "build/story/$1/story"
+    "$lab/build/story/$1/story" >"$output" 2>&1 || fail "a replay of $2 fails"
+}
+
+rm -rf "$work"
+clone_lab
+wrong_use_is_explained
+failure_is_shortened_and_names_the_function
+unsaved_state_is_shown
+stall_shows_one_round_and_who_waits
+crash_names_its_seed_and_line
+endless_printing_is_bounded_and_stays_text
+run_that_cannot_be_replayed_is_told_as_it_is
+rule_test_alone_is_shown_with_its_source
+extension_failure_is_shortened
+extension_stall_names_the_waiting_client
+demo_runs_the_extension
+correct_solutions_raise_no_alarm
+rm -rf "$work"
+echo "check-story: make story explains each kind of failure, and invents none"
