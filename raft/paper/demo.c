@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT
  *
  * demo.c - runs five servers through sections 6, 7 and 8 in one process. Start
- * it with `make paper`.
+ * it with `make paper`, which in the folder of lab 0 runs the student's code.
  *
  * The script at the end decides which timer fires and which server is cut off,
  * so every run is the same. Change it, and see what the servers do. */
@@ -10,7 +10,7 @@
 #include "paper.h"
 #include "print.h"
 
-enum { SERVERS = 5, MAX_IN_FLIGHT = 200 };
+enum { SERVERS = 5, MAX_IN_FLIGHT = 200, MAX_STEPS = 300 };
 
 static struct server servers[SERVERS + 1];
 static int x[SERVERS + 1];                    /* the state machines */
@@ -74,10 +74,7 @@ static void print_servers(void)
 
 void transmit(const struct message *m)
 {
-    const int reachable = SERVERS_UP_TO(SERVERS) & ~cut_off & ~shut_down;
-
-    if ((reachable & SERVER(m->from)) && (reachable & SERVER(m->to)) &&
-        sent - delivered < MAX_IN_FLIGHT) {
+    if (sent - delivered < MAX_IN_FLIGHT) {
         network[sent++ % MAX_IN_FLIGHT] = *m;
     }
 }
@@ -117,28 +114,51 @@ void respond(const struct server *s, int client, int serial, int response)
 
 /* ---- The script ---------------------------------------------------------- */
 
-/* Delivers messages until none is left. It stops after MAX_IN_FLIGHT, because a
- * change to the algorithm could make the servers exchange messages forever. */
-static void run_network(void)
+static void deliver_one(void)
 {
-    for (int i = 0; i < MAX_IN_FLIGHT && delivered < sent; i++) {
-        const struct message m = network[delivered++ % MAX_IN_FLIGHT];
+    const struct message m = network[delivered++ % MAX_IN_FLIGHT];
+    const int reachable = SERVERS_UP_TO(SERVERS) & ~cut_off & ~shut_down;
 
+    if ((reachable & SERVER(m.from)) && (reachable & SERVER(m.to))) {
         print_if_notable(&m);
         on_message(&servers[m.to], &m);
         print_news(&servers[m.to]);
     }
 }
 
-static void run_heartbeats(int count)
+/* Delivers the next message. If there is none, the heartbeat timers fire. */
+static void step(void)
 {
-    run_network();
-    for (int i = 0; i < count; i++) {
-        for (int id = 1; id <= SERVERS; id++) {
-            on_heartbeat_timeout(&servers[id]);
-            print_news(&servers[id]);
+    if (delivered < sent) {
+        deliver_one();
+        return;
+    }
+    for (int id = 1; id <= SERVERS; id++) {
+        on_heartbeat_timeout(&servers[id]);
+        print_news(&servers[id]);
+    }
+}
+
+/* Gives the servers time to do all that they can. */
+static void settle(void)
+{
+    for (int i = 0; i < MAX_STEPS; i++) {
+        step();
+    }
+    delivered = sent; /* The last heartbeats are lost. */
+}
+
+/* Runs until the leader has committed its log, and S4 and S5 have all of it. */
+static void catch_up(const struct server *leader)
+{
+    const int last = leader->last_index;
+
+    for (int i = 0; i < MAX_STEPS; i++) {
+        if (leader->commit_index >= last && leader->match_index[4] >= last &&
+            leader->match_index[5] >= last) {
+            return;
         }
-        run_network();
+        step();
     }
 }
 
@@ -149,7 +169,7 @@ static void run_election(int candidate)
         on_minimum_timeout(&servers[id]);
     }
     on_election_timeout(&servers[candidate]);
-    run_heartbeats(1);
+    settle();
 }
 
 static void show_membership_change(void)
@@ -160,19 +180,19 @@ static void show_membership_change(void)
     puts("   S4 and S5 first catch up, as non-voting members.");
     run_election(1);
     on_change_request(&servers[1], SERVER(3) | SERVER(4) | SERVER(5));
-    run_network();
+    catch_up(&servers[1]);
     print_servers();
 
     puts("2. Joint consensus. S4 and S5 are cut off. All of C_old stores");
     puts("   C_old,new, but a majority of C_new must too before it commits.");
     cut_off = SERVER(4) | SERVER(5);
-    run_heartbeats(2);
+    settle();
     print_servers();
 
     puts("3. S4 and S5 return, so C_old,new commits, and C_new follows.");
     puts("   S1 is not in C_new, and steps down once that is committed.");
     cut_off = 0;
-    run_heartbeats(3);
+    settle();
     print_servers();
 
     puts("4. S3 is elected. S2 never received C_new, and keeps timing out.");
@@ -180,7 +200,7 @@ static void show_membership_change(void)
     run_election(3);
     on_election_timeout(&servers[2]);
     on_election_timeout(&servers[2]);
-    run_network();
+    settle();
     print_servers();
 }
 
@@ -192,15 +212,15 @@ static void show_snapshots(void)
     shut_down = SERVER(1) | SERVER(2);
     cut_off = SERVER(5);
     on_client_write(&servers[3], 1, 1, 5);
-    run_network();
+    settle();
     on_client_write(&servers[3], 2, 1, 10);
-    run_heartbeats(1);
+    settle();
     take_snapshot(&servers[3]);
     print_servers();
 
     puts("6. S5 returns, and needs entries that S3 has discarded.");
     cut_off = 0;
-    run_heartbeats(1);
+    settle();
     print_servers();
 }
 
@@ -217,24 +237,27 @@ static void show_clients(void)
     puts("   sends x+=5 again. S5 has its session from the snapshot, and");
     puts("   repeats the original response. x stays 15.");
     on_client_write(&servers[5], 1, 1, 5);
-    run_heartbeats(1);
+    settle();
     print_servers();
 
     puts("9. A read. Client 2 adds 1, and then asks S5 for x. S5 answers");
     puts("   once a majority has accepted a new round of heartbeats.");
     on_client_write(&servers[5], 2, 2, 1);
-    run_network();
+    settle();
     on_client_read(&servers[5], 2, 3);
-    run_network();
+    settle();
     print_servers();
 
     puts("10. Client 1 asks S3, which still believes that it leads. Its x=15");
     puts("    is stale, but it never answers: when the network heals, its");
     puts("    heartbeats are rejected.");
     on_client_read(&servers[3], 1, 2);
+    settle();
     cut_off = 0;
     on_heartbeat_timeout(&servers[3]);
-    run_network();
+    for (int i = 0; i < MAX_STEPS && delivered < sent; i++) {
+        deliver_one();
+    }
     print_servers();
 }
 

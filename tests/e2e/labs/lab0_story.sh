@@ -161,7 +161,7 @@ extension_failure_is_shortened() {
 }
 
 extension_stall_names_the_waiting_client() {
-    write_extension 's/^        if (read->round > 0/& \&\& client < MAX_CLIENTS/'
+    write_extension 's/if (s->role == LEADER && entry.serial == session->serial/& \&\& entry.client < 4/'
     run_make story SECTION=8
     has_at_most 20
     says 'This shortened run' 'with the configuration STABLE' 'Client 4 waits .* response is due'
@@ -174,7 +174,7 @@ demo_runs_the_extension() {
 }
 
 correct_solutions_raise_no_alarm() {
-    local file
+    local file name solutions=tests/unit/paper/solutions
     write_figure2 ''
     write_extension ''
     run_make story
@@ -186,9 +186,13 @@ correct_solutions_raise_no_alarm() {
         replays_pass lab0 "$file"
     done
     replays_pass extension raft/paper/
-    for file in tests/unit/paper/solutions/*.c; do
-        write $extended <"$file"
-        replays_pass extension "$file"
+    for name in pipelined lazy eager; do
+        awk -v name=$name '/^== / { wanted = $2 == name } wanted' $solutions/variants.txt |
+            awk -f tests/check/mutants_apply.awk - $solutions/independent.c | write $extended
+        replays_pass extension $name
+        CPPFLAGS=-w run_make paper
+        says '2\. Joint .* S1 leader term 1, commitIndex 2, x=0, log 1..3 .* 3\. S4' \
+            'InstallSnapshot' 'S5 -> client 2, serial number 3: x=16'
     done
 }
 

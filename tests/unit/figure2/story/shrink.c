@@ -15,8 +15,9 @@
 #include "raft/figure2/figure2.h"
 
 enum {
-    CPU_SECONDS = 15,
-    SHORT_ENOUGH = 20, /* With more steps, other seeds are tried. */
+    CPU_SECONDS = 20,
+    SECONDS_PER_SEED = 3, /* The shortest run then gets the remaining time. */
+    SHORT_ENOUGH = 20,    /* With more steps, other seeds are tried. */
     MAX_SEEDS = 8,
     MAX_STEPS_FOR_PAIRS = 30,
     RECOVERY_SEEDS = 10,
@@ -206,13 +207,9 @@ static bool reproduce(void)
     return false;
 }
 
-/* Shrinks one seed's run into `best`. Returns false if no replay fails. */
-static bool shrink_seed(const struct trace *run)
+/* Shrinks `best`, and returns true if it still fails with full patience. */
+static bool minimize(void)
 {
-    run_copy(&best, run);
-    if (!reproduce()) {
-        return false;
-    }
     for (int before = MAX_STEPS + 1; best.count < before;) {
         before = best.count;
         simplify();
@@ -236,22 +233,28 @@ static bool find_next_failure(struct trace *run)
 const struct trace *shrink(struct trace *original)
 {
     static struct trace next, shortest;
-    const struct trace *result = original;
+    const long start = cpu_seconds();
+    bool is_unfinished = false;
 
-    deadline = cpu_seconds() + CPU_SECONDS;
     run_copy(&next, original);
+    run_copy(&shortest, original);
     for (int i = 0; i < MAX_SEEDS; i++) {
+        deadline = cpu_seconds() + SECONDS_PER_SEED;
+        run_copy(&best, &next);
         if (differ_only_in_numbers(next.result.headline.chars,
                                    original->result.headline.chars) &&
-            shrink_seed(&next) && best.count <= result->count) {
+            reproduce() && minimize() && best.count <= shortest.count) {
             run_copy(&shortest, &best);
             run_copy(original, &next);
-            result = &shortest;
+            is_unfinished = !has_time();
         }
-        if (result->count <= SHORT_ENOUGH || !has_time() ||
+        if (shortest.count <= SHORT_ENOUGH ||
+            cpu_seconds() >= start + CPU_SECONDS / 2 ||
             !find_next_failure(&next)) {
             break;
         }
     }
-    return result;
+    deadline = start + CPU_SECONDS;
+    run_copy(&best, &shortest);
+    return is_unfinished && minimize() ? &best : &shortest;
 }

@@ -9,8 +9,8 @@
 
 /* Returns a run that fails in the same way as *original, a whole test. If a
  * later seed gives a shorter one, *original becomes that seed's run. If no
- * replay fails, returns `original`. The search stops after about 15 seconds of
- * CPU time. */
+ * replay fails, returns a copy of it. The search stops after about 20 seconds
+ * of CPU time. */
 const struct trace *shrink(struct trace *original);
 
 #endif

@@ -57,6 +57,9 @@ static void explain_election(const struct server *s)
     } else if (s->role == CANDIDATE) {
         text_add(&text, "It waits for votes from %s.",
                  text_of_set(subject_members(s) & ~view_votes(s)).chars);
+    } else if (s->role == FOLLOWER && !(campaigners & (1 << s->id))) {
+        text_add(&text, "It only adopts the terms of others, and has started "
+                        "no election lately.");
     } else {
         text_add(&text,
                  "Its term has just risen from %d to %d, and it is a %s.",
