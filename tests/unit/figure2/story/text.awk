@@ -52,10 +52,10 @@ $1 == "effect" {
     events = events wrapped(EFFECT, EFFECT "    ", $2)
     is_idle = $2 ~ /^changes no variable/
 }
-# The functions that ran are worth their space in the last event, and where none acted.
+# The functions that ran are worth their space in the last event, and once where none acted.
 $1 == "ran" && $2 ~ /,/ {
     ran = wrapped(EFFECT "ran: ", EFFECT "    ", $2)
-    if (is_idle) {
+    if (is_idle && !is_listed[$2]++) {
         events = events ran
         ran = ""
     }
