@@ -22,8 +22,8 @@ fail() { # message
 }
 
 try_make() { # argument...
-    "$MAKE" --no-print-directory -s -C "$lab" B=build OPTIMIZE='-O0 -g' CFLAGS=-Werror "$@" \
-        >"$output" 2>&1
+    "$MAKE" --no-print-directory -s -C "$lab" B=build OPTIMIZE='-O0 -g' SANITIZE= \
+        CFLAGS=-Werror "$@" >"$output" 2>&1
 }
 
 run_make() { # argument...

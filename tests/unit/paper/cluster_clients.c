@@ -29,7 +29,7 @@ void respond(const struct server *s, int client, int serial, int response)
     }
     const bool is_lost = chance(rates.loss) || c->is_cut_off;
 
-    FOR_STORY(story_responded(client, is_lost));
+    FOR_STORY(story_responded(client, is_lost && !c->has_response));
     if (is_lost) {
         FOR_STORY(story_note("(The response to client %d is lost.)", client));
         return;
