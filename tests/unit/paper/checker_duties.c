@@ -67,6 +67,27 @@ void record_leader_request(const struct message *m)
     x->silent_heartbeats = 0;
 }
 
+/* Returns the rule that a leader breaks if it keeps repeating a request to
+ * which it gets this successful reply. */
+static const char *rule_for_success(const struct server *s,
+                                    const struct message *m)
+{
+    const int next = s->next_index[m->from];
+
+    if (next < 1) {
+        return "nextIndex is at least 1: a new leader sets it for every ID up "
+               "to MAX_SERVERS, and no rejection lowers it to 0 (LDR_3, "
+               "LDR_3B)";
+    }
+    if (next > last_covered_by(m) &&
+        s->match_index[m->from] >= last_covered_by(m)) {
+        return "a leader sends the entries from nextIndex on, and a snapshot "
+               "only if it has discarded the first of them (LDR_3, SN_2)";
+    }
+    return "after a successful reply, matchIndex is its last index, and "
+           "nextIndex is beyond that (LDR_3A)";
+}
+
 /* A leader may ignore late and duplicated replies, so only the first reply that
  * fits its latest request counts. */
 void check_reply_is_used(const struct server *s, const struct message *m,
@@ -85,9 +106,7 @@ void check_reply_is_used(const struct server *s, const struct message *m,
     if (m->success && last_covered_by(m) == x->end &&
         (x->is_snapshot || x->end > x->prev)) {
         x->is_answered = true;
-        expect(is_in_time(&x->ignored_replies, true),
-               "after a successful reply, matchIndex is its last index, and "
-               "nextIndex is beyond that (LDR_3A)",
+        expect(is_in_time(&x->ignored_replies, true), rule_for_success(s, m),
                "S%d keeps acknowledging %s up to %d, but matchIndex stays %d, "
                "and nextIndex %d",
                m->from, x->is_snapshot ? "a snapshot" : "entries", x->end,
