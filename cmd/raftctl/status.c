@@ -277,8 +277,9 @@ int ctl_status(struct ctl *c)
     if (ctl_report_if_no_leader(c)) {
         return CTL_NO_LEADER;
     }
-    if (!c->check) {
-        return CTL_OK;
+    /* A second cluster may be the reason why a member is unhealthy. */
+    if (c->check && (status_check_one_cluster(c) != CTL_OK || !all_healthy)) {
+        return CTL_FAILED;
     }
-    return all_healthy ? status_check_one_cluster(c) : CTL_FAILED;
+    return CTL_OK;
 }
