@@ -37,8 +37,8 @@ const char net_reason_wrong_port[] =
 static const char *with_key_advice(const struct net *net, const char *reason,
                                    char text[NET_REASON_BYTES])
 {
-    const bool concerns_keys = reason == net_reason_key_required ||
-                               reason == net_reason_key_missing ||
+    const bool concerns_keys = strcmp(reason, net_reason_key_required) == 0 ||
+                               strcmp(reason, net_reason_key_missing) == 0 ||
                                strcmp(reason, NET_LINK_NO_COMMON_KEY) == 0;
 
     if (!concerns_keys || net->key_advice == NULL) {
