@@ -292,6 +292,8 @@ void narrate(const struct trace *run)
     }
     run_in_child(run);
     if (result->is_crash) {
+        put_record("effect", "(It does not return, so the servers are shown as "
+                             "they were before it.)");
         output_report();
     }
     put_record("failure", "%s", run->result.headline.chars);

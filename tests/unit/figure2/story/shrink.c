@@ -241,9 +241,8 @@ const struct trace *shrink(struct trace *original)
     for (int i = 0; i < MAX_SEEDS; i++) {
         deadline = cpu_seconds() + SECONDS_PER_SEED;
         run_copy(&best, &next);
-        if (differ_only_in_numbers(next.result.headline.chars,
-                                   original->result.headline.chars) &&
-            reproduce() && minimize() && best.count <= shortest.count) {
+        if (next.result.is_stall == original->result.is_stall && reproduce() &&
+            minimize() && best.count <= shortest.count) {
             run_copy(&shortest, &best);
             run_copy(original, &next);
             is_unfinished = !has_time();
