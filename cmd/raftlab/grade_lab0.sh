@@ -113,6 +113,7 @@ next_step=${next:+Next step: write $next in $file.}
         echo 'Points Test'
         cat "$work/table"
         printf '\n%d of %d points\n' "$points" "$total"
+        [[ -z $advice ]] || printf '\nNext step: follow the advice above the table.\n'
     fi
     if ((points < total)) && [[ -z $advice ]]; then
         if [[ -s $work/steps ]]; then

@@ -88,6 +88,14 @@ static bool must_ignore(const struct server *s)
                                     delivery.leader_id != delivery.m.from));
 }
 
+/* A solution may drop such a reply unread, as the network might have. */
+static bool is_reply_from_non_member(const struct server *s)
+{
+    return (delivery.m.type == REQUEST_VOTE_REPLY ||
+            delivery.m.type == APPEND_ENTRIES_REPLY) &&
+           (members_of(s) & SERVER(delivery.m.from)) == 0;
+}
+
 static void check_adopted_term(const struct server *s)
 {
     const struct server_record *was = &server_records[s->id];
@@ -103,7 +111,8 @@ static void check_adopted_term(const struct server *s)
     if (m->term <= was->term) {
         expect_number("currentTerm", s->current_term, was->term,
                       "only a newer term replaces currentTerm (ALL_2)");
-    } else if (!may_ignore(s) || s->current_term != was->term) {
+    } else if (s->current_term != was->term ||
+               !(may_ignore(s) || is_reply_from_non_member(s))) {
         expect_number(
             "currentTerm", s->current_term, m->term,
             "a server adopts the newer term of any request or reply (ALL_2)");

@@ -18,7 +18,7 @@ build() { # argument...
 # Runs a program, and keeps the end of its output. Sets $status.
 passes() { # seconds command...
     (ulimit -S -t "$1" && FIGURE2_WATCHDOG=1 exec "${@:2}") </dev/null 2>&1 |
-        tail -c 100000 | tr -cd '\n -~' >"$work/output"
+        tail -c 100000 | tr '\t' ' ' | tr -c '\n -~' '[?*]' >"$work/output"
     status=${PIPESTATUS[0]}
     ((status == 0))
 } 2>/dev/null # bash reports each program that a signal ends
@@ -107,9 +107,12 @@ tell_story() { # test
     nm -P -t x "$B/$teller" |
         (ulimit -S -t $((3 * seconds)) && exec "$B/$teller" tell "$1" "$work/run") \
             >>"$work/records" || status=$?
-    ((status <= 1)) || exit "$status"
-    if ((status == 1)); then
-        echo "The failure does not repeat. Look for a variable that is not initialized."
+    if ((status != 0)); then
+        if ((status == 1)); then
+            echo "The failure does not repeat. Look for a variable that is not initialized."
+        else
+            echo "The run could not be shortened (status $status), so here is the test itself."
+        fi
         show_test "$random" "$1" "$seconds"
         return
     fi
