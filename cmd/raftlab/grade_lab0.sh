@@ -121,7 +121,7 @@ next_step=${next:+Next step: write $next in $file.}
             cat "$work/steps"
         fi
         printf '\nThe first test that fails: %s\n' "$first_command"
-        echo "${next_step:-Next step: run make story, which explains the failure in a few events.}"
+        echo "${next_step:-Next step: run make story, which explains the failure.}"
     fi
 } >"$work/told"
 

@@ -100,7 +100,7 @@ failure_is_shortened_and_names_the_function() {
 unsaved_state_is_shown() {
     plant_bug sends-before-it-persists | write $figure2
     run_make story
-    says 'not yet on disk: voted_for' 'in a call from on_message() > send_to()'
+    says 'not yet on disk: voted_for' 'stopped in on_message() > send_to(), but the mistake may'
 }
 
 stall_shows_one_round_and_who_waits() {
@@ -110,6 +110,13 @@ stall_shows_one_round_and_who_waits() {
     says 'repeat\. .*success=false .* sends nothing ran: on_message, on_append_entries_reply' \
         'first uncommitted entry is 1' '(next_index 2, match_index 0) .* for entry 1.*(LDR_3B)'
     ! grep -A 1 'timeout()$' "$output" | grep 'sends nothing' || fail "an idle timer is shown"
+}
+
+stall_that_retries_hide_is_explained() {
+    write_figure2 's/min(s->last_index - prev,/min(s->last_index - prev - (s->last_index > prev),/'
+    run_make story
+    has_at_most 20
+    says 'ran: on_client_command, [a-z_, ]*send_append_entries' 'should send next (LDR_3)'
 }
 
 crash_names_its_seed_and_line() {
@@ -160,6 +167,13 @@ extension_failure_is_shortened() {
     says 'count_heartbeat() sets acked_round\[.\] 0->2' 'leader_id 0->'
 }
 
+missing_quorum_is_counted() {
+    write_extension 's/is_majority(c.c_new, agrees)/true/'
+    run_make story SECTION=6
+    says '1 of the 2 servers of C_new .* The last event ran on_message()' \
+        '(. of . in C_old, and . of . in C_new)'
+}
+
 extension_stall_names_the_waiting_client() {
     write_extension 's/if (s->role == LEADER && entry.serial == session->serial/& \&\& entry.client < 4/'
     run_make story SECTION=8
@@ -207,11 +221,13 @@ wrong_use_is_explained
 failure_is_shortened_and_names_the_function
 unsaved_state_is_shown
 stall_shows_one_round_and_who_waits
+stall_that_retries_hide_is_explained
 crash_names_its_seed_and_line
 endless_printing_is_bounded_and_stays_text
 run_that_cannot_be_replayed_is_told_as_it_is
 rule_test_alone_is_shown_with_its_source
 extension_failure_is_shortened
+missing_quorum_is_counted
 extension_stall_names_the_waiting_client
 demo_runs_the_extension
 correct_solutions_raise_no_alarm

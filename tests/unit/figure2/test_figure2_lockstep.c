@@ -50,6 +50,7 @@ static struct cluster {
     int now;
     int election_at[MAX_SERVERS + 1];
     int last_command;
+    bool is_client_patient; /* It sends each leader only one command. */
 } cluster;
 
 static int recovery_ticks = RECOVERY_TICKS;
@@ -252,8 +253,8 @@ static bool all_have_applied_beyond(int command)
 }
 
 /* Runs until every server has applied a new command, and returns false if that
- * never happens. Like a real client, it tries again when the leader changes or
- * a command takes too long. */
+ * never happens. Like a real client, it tries again when the leader changes or,
+ * unless it is patient, when a command takes too long. */
 static bool recovers(void)
 {
     const int last_old_command = cluster.last_command;
@@ -265,9 +266,9 @@ static bool recovers(void)
             return true;
         }
         const int leader = find_leader();
+        const bool retries = !cluster.is_client_patient && i % RETRY_TICKS == 0;
 
-        if (leader != NOBODY &&
-            (leader != last_leader || i % RETRY_TICKS == 0)) {
+        if (leader != NOBODY && (leader != last_leader || retries)) {
             submit_command(leader);
         }
         last_leader = leader;
@@ -294,7 +295,8 @@ void lockstep_recover(int seed, int patience)
     cluster = (struct cluster){.size = lockstep_disk(1)->server_count,
                                .senders = FIGURE2_ONLY,
                                .random_state = (uint64_t)seed,
-                               .last_command = 2 * FAULTY_STEPS};
+                               .last_command = 2 * FAULTY_STEPS,
+                               .is_client_patient = true};
     for (int id = 1; id <= cluster.size; id++) {
         restart_election_timer(id);
     }
@@ -338,6 +340,19 @@ TEST(ungraded_in_lab_0_the_production_core_recovers_once_faults_stop)
 {
     for (int seed = 1; seed <= seed_count(32); seed++) {
         start_cluster(seed, CORE_ONLY, true);
+        run_with_faults();
+        expect_recovery();
+    }
+}
+
+/* A client's retries can hide a stall, because each new entry may push the
+ * previous one through. `make story` uses this to explain a failed rule test.
+ */
+TEST(ungraded_in_lab_0_a_single_command_reaches_every_server)
+{
+    for (int seed = 1; seed <= seed_count(32); seed++) {
+        start_cluster(seed, FIGURE2_ONLY, false);
+        cluster.is_client_patient = true;
         run_with_faults();
         expect_recovery();
     }

@@ -53,10 +53,12 @@ bool has_config(const struct server *s, struct entry entry);
 
 /* ---- Setting up ---- */
 
-/* Begins a test's output with its step of docs/extend.md, and the code that it
- * examines. */
-#define about(section, step, code) \
-    printf("About: %s (section %d, step %d).\n", code, section, step)
+/* Begins a test's output with its step of docs/extend.md, and its topic. */
+#define about(section, step, topic)                                            \
+    printf("About: %s (section %d, step %d).\n"                                \
+           "That is the test's topic. The mistake may be in any code that it " \
+           "runs.\n",                                                          \
+           topic, section, step)
 
 /* Returns a follower of S2 in term 2, which has applied its log up to
  * commit_index. */
@@ -69,12 +71,14 @@ struct server *new_leader(const struct entry log[], int commit_index);
 /* ---- Events ---- */
 
 void reboot_server(struct server *s);
+void pass_heartbeat_timeout(struct server *s);
 void pass_minimum_timeout(struct server *s);
 void pass_election_timeout(struct server *s);
 void grant_votes(struct server *s, const char *ids);
 void compact_log(struct server *s);
 
 /* Each returns true if the server accepts the request. */
+bool request_command(struct server *s, int command);
 bool request_change(struct server *s, const char *c_new);
 bool request_write(struct server *s, int client, int serial, int command);
 bool request_read(struct server *s, int client, int serial);

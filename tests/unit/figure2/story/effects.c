@@ -92,7 +92,10 @@ static void attribute_changes(void)
             add_change(i, now.at[i].value);
         }
     }
+    /* A new snapshot changes which entry each slot of the array stands for. */
     if (differ(server->log, latest.log, sizeof(latest.log)) ||
+        (author_of_log == 0 &&
+         subject_log_base(server) != subject_log_base(&latest)) ||
         server->last_index != latest.last_index) {
         author_of_log = current_author();
     }
@@ -202,6 +205,11 @@ static void list_new_entries(struct text *text)
     if (count > MAX_NEW_ENTRIES) {
         text_add(text, " and %d more", count - MAX_NEW_ENTRIES);
     }
+    if (count > 0 && subject_log_base(server) != subject_log_base(&before) &&
+        !differ(server->log, before.log, sizeof(before.log))) {
+        text_add(text, " (log[] is unchanged, but now starts at entry %d)",
+                 subject_log_base(server) + 1);
+    }
 }
 
 static struct text changes_by(int author)
@@ -234,7 +242,7 @@ static struct text kept_fields(void)
     for (int i = 0; i < fields_latest.count; i++) {
         const struct field *now = &fields_latest.at[i];
 
-        if (now->matters && !fields_before.at[i].matters &&
+        if (now->matters && !now->is_derived && !fields_before.at[i].matters &&
             last_change[i] == NULL && strcmp(now->value.chars, "0") != 0) {
             text_list(&text, "%s=%s", now->name.chars, now->value.chars);
         }

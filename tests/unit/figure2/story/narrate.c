@@ -304,9 +304,11 @@ void narrate(const struct trace *run)
         put_record("detail", "The same events do not always end alike. Look "
                              "for a variable that is not initialized.");
     } else if (functions_stack().chars[0] != '\0') {
-        put_record("detail", "%s %s.",
-                   result->is_crash ? "Your code was in"
-                                    : "The test noticed this in a call from",
+        put_record("detail",
+                   result->is_crash
+                       ? "Your code was in %s."
+                       : "The run stopped in %s, but the mistake may be in "
+                         "any function that ran before that point.",
                    functions_stack().chars);
     }
 }

@@ -64,7 +64,7 @@ run_rule_tests() {
         failed_rule=${failed_rule:-$name}
         ((++count <= 3)) || continue
         printf 'rule\t%s: %s %s\n' "$name" "$(reason_of_failure)" \
-            "$(grep -m 1 '^About: ' "$work/output" | cut -c 1-400)"
+            "$(grep -m 1 '^The last event ran ' "$work/output" | cut -c 1-400)"
     done
     ((count <= 3)) || printf 'rule\tand %d more\n' $((count - 3))
 }
@@ -128,7 +128,7 @@ tell_story() { # test
 
 # Exits if it has explained a failure.
 examine() { # section
-    local name prefix=''
+    local name names prefix=''
     if (($1 == 5)); then
         yours=raft/figure2/figure2.c teller=story/lab0/story
         rules=figure2/test_figure2_rules random=figure2/test_figure2_lockstep
@@ -138,7 +138,11 @@ examine() { # section
     fi
     build "$B/tests/$rules" "$B/tests/$random"
     run_rule_tests >"$work/records"
-    for name in $(tests_of "$random" "$prefix"); do
+    names=$(tests_of "$random" "$prefix")
+    if (($1 == 5)) && [[ -n $failed_rule ]]; then
+        names+=' ungraded_in_lab_0_a_single_command_reaches_every_server'
+    fi
+    for name in $names; do
         ! passes "$seconds" "$B/tests/$random" "$name" || continue
         if ((status == 152)); then # SIGXCPU
             echo "The test $name takes over $seconds seconds."

@@ -52,10 +52,12 @@ $1 == "effect" {
     events = events wrapped(EFFECT, EFFECT "    ", $2)
     is_idle = $2 ~ /^changes no variable/
 }
-# The functions that ran are worth their space in the last event, and once where none acted.
+# The functions that ran are always listed for the last event. Each list also appears once
+# where the mistake may be an omission: if nothing changed, or after the caption of a stall.
+$1 == "caption" { has_caption = 1 }
 $1 == "ran" && $2 ~ /,/ {
     ran = wrapped(EFFECT "ran: ", EFFECT "    ", $2)
-    if (is_idle && !is_listed[$2]++) {
+    if ((is_idle || has_caption) && !is_listed[$2]++) {
         events = events ran
         ran = ""
     }

@@ -165,6 +165,11 @@ void subject_add_fields(struct fields *fields, const struct server *s)
                   session_text(session),
                   session.serial != 0 || session.response != 0);
     }
+    add_field(fields, "log_slots",
+              text_of("(%d used, MAX_LOG is %d)",
+                      view_log_end(s) - subject_log_base(s), MAX_LOG),
+              s->last_index >= MAX_LOG);
+    fields->at[fields->count - 1].is_derived = true;
     add_field(fields, "configuration", config_text(configuration_of(s)), true);
     fields->at[fields->count - 1].is_derived = true;
 }
