@@ -84,6 +84,16 @@ lacks "$story" 'Your code stops'
 make_in_lab grade JSON=1 >"$grade"
 [[ ! -e $page ]] || fail "batch grading draws a page"
 
+# The simulator survives being interrupted within puts().
+sed "${start}"'s|^{|{ int puts(const char *); for (;;) { puts(""); }|' raft/membership.c |
+    sed -E "s/^static (.*[ *]($functions)\()/\1/" >"$lab/raft/membership.c"
+make_in_lab raftsim
+for _ in 1 2 3; do
+    : >"$grade"
+    (ulimit -S -t 1 && exec "$lab/build/raftsim" tests/scenarios/fig8.raft) >/dev/null 2>"$grade" &
+    wait_until 120 grep -q 'it never ends' "$grade" || fail "raftsim hangs after an endless loop"
+done
+
 # A stalled random run cannot be shortened.
 grade_with '/^uint64_t raft_quorum_value/,/^{/s/^{/{ return 0;/' none
 has "$page" 'Your Raft: the last 60 of [0-9]+ events'
