@@ -19,6 +19,17 @@ make_in_lab() { "${MAKE:-make}" --no-print-directory -s -C "$lab" B=build OPTIMI
 has() { grep -qE -e "$2" "$1" || fail "$1 lacks '$2': $(tail -n 20 "$grade")"; }
 lacks() { ! grep -E -e "$2" "$1" || fail "$1 has '$2'"; }
 
+# The grader names the line of a crash only where AddressSanitizer works.
+locates_crash() { # pattern
+    # shellcheck disable=SC2086 # CC may have several words
+    if ${CC:-cc} -fsanitize=address -x c -o "$work/probe" - <<<'int main(void) { return 0; }' &&
+        ASAN_OPTIONS=detect_leaks=0 "$work/probe"; then
+        has "$grade" "$1"
+    else
+        lacks "$grade" 'Your code stops'
+    fi
+}
+
 # Grades the solution with one mistake. Of the tests and scenarios in lab.txt, it keeps the
 # first test and those that match the pattern. Without scenarios, a random run fails.
 grade_with() { # sed-script pattern
@@ -55,12 +66,16 @@ has "$story" '^In a cluster: tests/scenarios/'
 has "$page" '>[0-9]+ FAILS<|fails as it starts'
 has "$page" '<text class="title".*>The reference implementation'
 ((number != 6)) || has "$grade" '^Main failure: .* of rule CL_4 '
+if ((number == 7)); then
+    grade_with '/^void raft_adopt_term/,/^}/s/r->leader_id = RAFT_NO_SERVER;//' forget_its_leader
+    has "$grade" 'Failed test: higher term makes a follower forget its leader'
+fi
 ((number == 5)) || exit 0
 
 # An assertion fails while a server restarts. Its unfinished state violates nothing.
 lacks "$grade" 'decreased to|at event ,'
 has "$grade" '^In a cluster: tests/scenarios/.*raft/log.c'
-has "$grade" 'raft/membership.c:[0-9]+, in raft_config_after_append\(\)'
+locates_crash 'raft/membership.c:[0-9]+, in raft_config_after_append\(\)'
 
 # A crash, after more debugging output than fits on a page.
 start='/^void raft_config_after_append/,/^{/'
@@ -68,7 +83,7 @@ grade_with "${start}"'s|^{|{ for (int i = 0; i < 300; i++) { printf("<svg ></scr
     if (from > 2) *(volatile int *)(size_t)(8 * from) = 1;|' none
 line=$(grep -n volatile "$lab/raft/membership.c" | cut -d : -f 1)
 has "$grade" 'random seed [0-9]+: '
-has "$grade" "^Your code stops .*raft/membership.c:$line, in raft_config_after_append"
+locates_crash "^Your code stops .*raft/membership.c:$line, in raft_config_after_append"
 has "$page" '&lt;svg >&lt;/script>'
 lacks "$page" '</script>'
 lacks "$story" $'\033'
