@@ -84,7 +84,7 @@ bool supervise(void (*measure)(void), void *results, size_t size)
     require(child >= 0);
     if (child == 0) {
         detach_standard_streams();
-        watchdog_start();
+        watch_for_hangs();
         alarm(MAX_SECONDS);
         measure();
         require(dup2(error_fd, STDERR_FILENO) == STDERR_FILENO);

@@ -28,7 +28,7 @@ void watchdog_feed(void)
     ticks = 0;
 }
 
-void watchdog_start(void)
+void watch_for_hangs(void)
 {
     const struct sigaction action = {.sa_handler = on_tick,
                                      .sa_flags = SA_RESTART};
@@ -42,6 +42,6 @@ void watchdog_start(void)
 __attribute__((constructor)) static void start_if_asked(void)
 {
     if (getenv("FIGURE2_WATCHDOG") != NULL) {
-        watchdog_start();
+        watch_for_hangs();
     }
 }

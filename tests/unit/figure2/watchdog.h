@@ -9,7 +9,7 @@
 #ifndef TESTS_FIGURE2_WATCHDOG_H
 #define TESTS_FIGURE2_WATCHDOG_H
 
-void watchdog_start(void);
+void watch_for_hangs(void);
 
 /* Reports that the test is making progress. After about 0.15 seconds of CPU
  * time without a call, the process is killed by SIGKILL. */

@@ -293,7 +293,7 @@ void run_in_child(const struct trace *run)
 
     if (child == 0) {
         output_capture();
-        watchdog_start();
+        watch_for_hangs();
         run_play(run);
         _exit(0);
     }
