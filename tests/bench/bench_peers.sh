@@ -6,7 +6,7 @@
 # all. The result is a set of tables and a chart; docs/benchmarks.md has the method.
 #
 # Environment, with defaults:
-#   BENCH_SECONDS      5                duration of each load
+#   BENCH_SECONDS      5                duration of each load; 0: only the long one
 #   BENCH_ROUNDS       5                how often the systems take turns
 #   BENCH_CONNECTIONS  "1 16 64 256"    numbers of requests in flight
 #   BENCH_DELAYS       "2 10"           milliseconds added to each fsync (slow disks)
@@ -216,11 +216,12 @@ measure_tail_latency() {
 for ((round = 1; round <= rounds; round++)); do
     for system in "${systems[@]}"; do
         say "round $round of $rounds: $system"
-        measure_without_watchers
+        ((seconds == 0)) || measure_without_watchers
         # Consul looks for a snapshot to take only every 30 to 60 seconds.
         if [[ $system != consul ]] && ((long_seconds > 0)); then
             measure_tail_latency
         fi
+        ((seconds > 0)) || continue
         if [[ $system == raftd || $system == consul ]]; then
             measure_with_watchers
         fi

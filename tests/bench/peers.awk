@@ -21,6 +21,8 @@ BEGIN {
         "Peak memory, MiB", long_titles, "|")
 }
 
+{ rounds = $1 }
+
 $2 == "long" {
     for (i = 1; i <= long_count; i++) long_figures[$1, i, $5] = $(5 + i)
     has_long[$5] = 1
@@ -31,7 +33,6 @@ $2 == "long" {
     load = $2 SUBSEP $3 SUBSEP $4
     if (!(load in is_known)) loads[++load_count] = load
     is_known[load] = was_measured[$5] = 1
-    rounds = $1
     rate[$1, load, $5] = $6
     cpu[$1, load, $5] = $7 + 0
     # "etcd" stands for the faster of its two clients in each round.
@@ -168,9 +169,11 @@ function draw_chart(    shown, shown_count, systems, highest, i, j, y, value, wi
 }
 
 END {
-    print_table("raftd's rate divided by that of", "ratio", rivals, rival_count)
-    print_table("Thousands per second", "rate", clients, client_count)
-    print_table("CPU in µs per operation", "cpu", clients, client_count)
+    if (load_count > 0) {
+        print_table("raftd's rate divided by that of", "ratio", rivals, rival_count)
+        print_table("Thousands per second", "rate", clients, client_count)
+        print_table("CPU in µs per operation", "cpu", clients, client_count)
+        if (chart != "") draw_chart()
+    }
     if ("raftd" in has_long) print_long_table()
-    if (chart != "") draw_chart()
 }
