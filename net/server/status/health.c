@@ -194,10 +194,10 @@ static bool may_be_missing_data(const struct server *server)
              join_must_yield(server, reason, sizeof reason)));
 }
 
-/* A server that is low on space still serves its clients, so it stays ready. It
- * offers to lead only if the leader itself does not. The disks hold the same
- * data, so they often run low together, and a leader with a bad certificate
- * must still find a successor then. */
+/* A server with a full disk stays ready, but never offers to lead. One whose
+ * disk is nearly full offers only if the leader does not. The disks hold the
+ * same data, so they often run low together, and a leader with a bad
+ * certificate must still find a successor then. */
 static bool has_space_to_lead(const struct server *server)
 {
     return server->disk_space.state == DISK_SPACE_OK ||

@@ -93,8 +93,8 @@ static int ticket_of_message(const struct message *m)
     return found;
 }
 
-/* Finds a step's message, or returns 0. If that is no longer sent, the sender's
- * previous message of the same type stands in for it. */
+/* Finds a step's message, or returns 0. If the shortened run does not send
+ * that message, uses the sender's previous one of the same type. */
 static int ticket_of_step(const struct step *step)
 {
     for (int ticket = last_ticket; is_kept(ticket); ticket--) {
