@@ -235,5 +235,6 @@ cp "$ROWS" "$BUILD/bench/peers.txt"
     for system in "${systems[@]}"; do echo "- $(version_of_system)"; done
     awk -v chart="$BUILD/bench/peers.svg" -f tests/bench/peers.awk "$ROWS"
 } | tee "$BUILD/bench/peers.md"
-say "saved in $BUILD/bench: peers.md, peers.svg, and every load in peers.txt"
+say "saved in $BUILD/bench: peers.md, and every load in peers.txt"
+((seconds == 0)) || say "the chart is $BUILD/bench/peers.svg"
 ((errors == 0)) || fail "$errors loads were discarded; see the messages above"
