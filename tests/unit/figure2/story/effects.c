@@ -36,7 +36,8 @@ static struct change {
 static int change_count;
 static struct change *last_change[MAX_FIELDS];
 
-/* Messages and notes. Equal ones share an element. */
+/* Messages and notes. Equal ones share an element, unless they go to the same
+ * server. */
 static struct action {
     struct text text;
     int recipients;
@@ -46,11 +47,12 @@ static bool has_more_actions, has_sent;
 
 /* ---- Collecting ---------------------------------------------------------- */
 
-static int current_author(void)
+/* Returns the running function's place in `authors`, at or after `first`. */
+static int current_author(int first)
 {
     const char *name = functions_current();
 
-    for (int i = 0; i < author_count; i++) {
+    for (int i = first; i < author_count; i++) {
         if (strcmp(authors[i], name) == 0) {
             return i;
         }
@@ -69,7 +71,10 @@ static bool differ(const void *a, const void *b, size_t size)
 
 static void add_change(int field, struct text value)
 {
-    const int author = current_author();
+    /* A function gets a second line if that keeps this field's changes in
+     * order. */
+    const int author = current_author(
+        last_change[field] != NULL ? last_change[field]->author : 0);
 
     if (last_change[field] != NULL && last_change[field]->author == author) {
         last_change[field]->to = value;
@@ -97,7 +102,7 @@ static void attribute_changes(void)
         (author_of_log == 0 &&
          subject_log_base(server) != subject_log_base(&latest)) ||
         server->last_index != latest.last_index) {
-        author_of_log = current_author();
+        author_of_log = current_author(0);
     }
     fields_latest = now;
     memcpy(&latest, server, sizeof(latest));
@@ -137,7 +142,8 @@ void effects_end(void)
 static void add_action(struct text text, int recipients)
 {
     for (int i = 0; i < action_count; i++) {
-        if (strcmp(actions[i].text.chars, text.chars) == 0) {
+        if (strcmp(actions[i].text.chars, text.chars) == 0 &&
+            (actions[i].recipients & recipients) == 0) {
             actions[i].recipients |= recipients;
             return;
         }
@@ -212,6 +218,29 @@ static void list_new_entries(struct text *text)
     }
 }
 
+/* Lists writes that miss the log by one slot. Code that shortens the log may
+ * clear those slots on purpose. */
+static void list_stray_entries(struct text *text)
+{
+    const int base = subject_log_base(server);
+    const long long slots[] = {0, (long long)server->last_index - base + 1};
+
+    if (base != subject_log_base(&before) ||
+        server->last_index < before.last_index) {
+        return;
+    }
+    for (size_t i = 0; i < sizeof(slots) / sizeof(slots[0]); i++) {
+        const long long slot = slots[i];
+
+        if (slot >= 0 && slot <= MAX_LOG &&
+            differ(&server->log[slot], &before.log[slot],
+                   sizeof(before.log[0]))) {
+            text_list(text, "log[%lld] = %s (outside the log)", slot,
+                      subject_entry(&server->log[slot]).chars);
+        }
+    }
+}
+
 static struct text changes_by(int author)
 {
     struct text text = {""};
@@ -230,6 +259,9 @@ static struct text changes_by(int author)
     }
     if (author == author_of_log) {
         list_new_entries(&text);
+        if (author != 0) {
+            list_stray_entries(&text);
+        }
     }
     return text;
 }
@@ -297,9 +329,10 @@ static void put_list(const char *label, struct text list)
 
 void effects_report(void)
 {
-    put_list("", changes_by(0));
-    for (int i = 1; i < author_count; i++) {
-        put_list(text_of("%s() sets ", authors[i]).chars, changes_by(i));
+    for (int i = 0; i < author_count; i++) {
+        const struct text label = text_of("%s() sets ", authors[i]);
+
+        put_list(authors[i][0] == '\0' ? "" : label.chars, changes_by(i));
     }
     put_list("unchanged: ", kept_fields());
     for (const struct action *a = actions; a < actions + action_count; a++) {
@@ -316,6 +349,7 @@ void effects_report(void)
     if (effects_include_change()) {
         put_list("not yet on disk: ", unsaved_state());
     } else {
+        /* text.awk matches these words. */
         put_record("effect", "changes no variable%s",
                    has_sent ? "" : ", and sends nothing");
     }
