@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: MIT
 #
-# bench_lock.sh - measures the log entries and the time that it takes to pass a lock
-# through many waiting `raftctl lock` commands. It needs `make release`.
+# bench_lock.sh - measures the log entries, requests and time that it takes to pass a
+# lock through many waiting `raftctl lock` commands. It needs `make release`.
 # Environment: BENCH_WAITERS (100), BENCH_JOB_SECONDS (0.05); BENCH_RAFTCTL, another
 # raftctl for every second waiter.
 set -euo pipefail
@@ -22,9 +22,16 @@ applied_index() {
     response_header Raft-Index
 }
 
+request_count() {
+    local i
+    for i in 1 2 3; do curl -fsS "http://${http[i]}/metrics"; done |
+        awk '$1 ~ /http_requests_total/ { sum += $2 } END { print sum + 0 }'
+}
+
 start_fresh_cluster
 find_leader || fail "the cluster has no leader"
 before=$(applied_index)
+requests_before=$(request_count)
 # The first holder gives the others time to start waiting.
 "${programs[0]}" --server "$targets" lock job sh -c "$job" job "$work" 3 &
 waiters=($!)
@@ -36,6 +43,7 @@ for ((i = 0; i < count; i++)); do
 done
 for waiter in "${waiters[@]}"; do wait "$waiter" || fail "a job failed"; done
 figure "log growth with $count waiters" $(($(applied_index) - before)) entries
+figure "HTTP requests at all servers" $(($(request_count) - requests_before)) requests
 figure "mean time between the starts of jobs" \
     "$(awk 'NR > 2 { print $1 - last } { last = $1 }' "$work/starts" | mean)" ms
 finish lock
