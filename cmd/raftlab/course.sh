@@ -13,13 +13,13 @@ export LC_ALL=C
 # shellcheck source=tests/check/mutants_lib.sh
 . tests/check/mutants_lib.sh
 
+lists=$(awk -f cmd/raftlab/functions.awk docs/labs.md)
+
 escape() { sed 's/&/\&amp;/g; s/</\&lt;/g; s/>/\&gt;/g'; }
 
 # Prints a lab's solution as HTML text: each of its functions with the comment above it.
 solution() { # lab
-    awk -v lab="$1" '/^## Lab / { is_ours = $3 + 0 == lab }
-        is_ours && /^- `?[a-z_\/]*\.c`?: /' docs/labs.md |
-        sed 's/^- //; s/[`,]//g' | while IFS=: read -r file functions; do
+    echo "$lists" | sed -n "s/^$1 //p" | while IFS=: read -r file functions; do
         echo "/* ---- $file ---- */"
         awk -v functions="$functions " '
             /^\/\*/ { above = "" }
