@@ -3,7 +3,7 @@
 #
 # A lab comes with precompiled object files. This script fails with an explanation if
 # they were built for another platform, or if the student has edited the lab's headers,
-# or a copy of a source file.
+# or a copy of a source file, or has saved a file as UTF-16.
 #
 # Run `fits.sh` in the lab's folder, before compiling anything.
 #
@@ -39,6 +39,16 @@ for file in $(sed -n 's/^file //p' lab.txt); do
             "mv $link $link.saved && ln -s ../$file $link" >&2
         exit 1
     }
+done
+# UTF-16 begins with a byte order mark, or with an ASCII character and its zero byte.
+# shellcheck disable=SC2013 # as above
+for file in $(sed -n 's/^file //p' lab.txt) raft/paper/extended.c; do
+    case $(od -An -N 2 -tx1 "$file" 2>/dev/null | tr -d ' ') in
+    fffe | feff | 00?? | ??00)
+        echo "error: $file is in UTF-16, which the compiler cannot read: save it as UTF-8." >&2
+        exit 1
+        ;;
+    esac
 done
 [ -f "$given/$kind/right" ] || exit 0 # lab 0 has no simulator
 mkdir -p "$B"
