@@ -45,6 +45,9 @@ struct entry stable(const char *c_new);
 
 struct entry in_term(int term, struct entry entry);
 
+/* Returns a list of up to MAX_LOG entries, each of which is add(1). */
+const struct entry *log_of_length(int length);
+
 /* Returns a snapshot with the configuration {S1,S2,S3} and no sessions. */
 struct snapshot snapshot_of(int index, int term, int x);
 
