@@ -7,7 +7,7 @@ all_bugs() {
     awk '$1 == "==" { print $2 }' tests/unit/figure2/bugs.txt
 }
 
-# Prints the rule that a bug breaks, if bugs.txt names one.
+# Prints the rule that a bug breaks, if bugs.txt names one, or "rules".
 rule_of_bug() { # name
     awk -v name="$1" '$1 == "==" && $2 == name { print $3 }' tests/unit/figure2/bugs.txt
 }

@@ -2,7 +2,7 @@
 # check.sh - checks that the tests of figure2.c catch planted bugs: `make
 # check-figure2`.
 #
-# The lockstep test must catch every bug of bugs.txt except overruns-the-log. The rule
+# The lockstep test must catch every bug of bugs.txt that is not marked "rules". The rule
 # tests must catch every bug that breaks a rule of Figure 2. The demo must end with a
 # repaired log.
 # Environment: B, the build directory; COMPILE and LINKER, the commands; RULES and
@@ -35,15 +35,19 @@ for bug in $(all_bugs); do
     plant_bug "$bug" >"$work/bug.c"
     $COMPILE -c -o "$work/bug.o" "$work/bug.c"
     by_rules=$(first_failure "$RULES")
+    rule=$(rule_of_bug "$bug")
+    if [ "$rule" = rules ]; then
+        echo "  $bug: ${by_rules:-no rule test}"
+        [ -n "$by_rules" ] || complain "the rule tests miss $bug"
+        continue
+    fi
     by_lockstep=$(first_failure "$LOCKSTEP")
     echo "  $bug: ${by_rules:-no rule test}, ${by_lockstep:-no lockstep test}"
-    rule=$(rule_of_bug "$bug")
     [ -z "$rule" ] || grep -q "Likely rule: .*$rule" "$work/output" ||
         complain "the lockstep test does not name $rule: $(grep '^Seed' "$work/output")"
-    case $bug:$by_lockstep in
-    overruns-the-log:) [ -n "$by_rules" ] || complain "the rule tests miss $bug" ;;
-    *:) complain "the lockstep test misses $bug" ;;
-    *:ungraded_*) ;;
+    case $by_lockstep in
+    '') complain "the lockstep test misses $bug" ;;
+    ungraded_*) ;;
     *) [ -n "$by_rules" ] || complain "the rule tests miss $bug" ;;
     esac
 done

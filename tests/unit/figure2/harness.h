@@ -24,6 +24,9 @@ const struct observed *observed_of(const struct server *s);
 
 /* ---- Tests of one server ---- */
 
+/* Returns a log of up to MAX_LOG entries of term 1. */
+const char *log_of_length(int length);
+
 /* Each returns server 1 of a new cluster of five, in the given role, term and
  * log. A candidate or leader gets there through an election. */
 struct server *new_follower(int term, const char *log);
@@ -42,6 +45,7 @@ struct message call_request_vote(struct server *s, int from, int term,
 void reply_with_vote(struct server *s, int from, int term, bool granted);
 void reply_with_success(struct server *s, int from, int term, int prev_index,
                         int entry_count);
+void reply_with_rejection(struct server *s, int from, int term, int prev_index);
 
 /* Plays a correct follower whose log matches the leader's up to index
  * `matching`, for many heartbeats. Returns the index up to which it matches
