@@ -16,7 +16,7 @@ while (<$graded>) {
         /"from":"[^"]*\/([^"]*)".*?"points":(\d+),"of":(\d+).*"breaks":"(.*)","story":/;
     $row{is_unsafe} = /figure_3_holds/ ? 1 : 0;
     $row{rank} = $rank{$row{name}};
-    push @rows, \%row;
+    push @rows, \%row if /"graded":true\}$/;
 }
 complain('some submissions were not graded') if @rows != keys %rank;
 
