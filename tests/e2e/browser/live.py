@@ -4,6 +4,7 @@ killed."""
 import json
 import os
 import signal
+import subprocess
 import urllib.request
 
 from browser import BrowserTest, wait_for
@@ -39,6 +40,19 @@ class Live(BrowserTest):
         self.assertLessEqual({request['method'] for request in sent}, {'GET'})
         return {request['url'].split('/')[2] for request in sent
                 if request['url'].startswith('http')}
+
+    def test_commands_to_write_and_read_need_only_the_port_of_the_page(self) -> None:
+        leader = leader_at('node1')
+        follower = next(name for name in NAMES if name != leader)
+        self.browser.open(f'http://{HTTP[follower]}/')
+        self.wait_for_roles(**{leader: 'leader'})
+        *_, write, read = self.browser.run("""return [...document.querySelectorAll(
+            '#live-commands code')].map((command) => command.textContent)""")
+        for command, expected in (write, 'true'), (read, 'world'):
+            self.assertIn(HTTP[follower], command)
+            response = subprocess.check_output(command + ' -sS --max-redirs 0', shell=True, text=True, timeout=60)
+            self.assertEqual(response.strip(), expected)
+        self.browser.ask('POST', '/url', url='about:blank')  # ends the page's requests
 
     def test_page_follows_the_cluster_while_servers_are_killed(self):
         leader = leader_at('node1')
