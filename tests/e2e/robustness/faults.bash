@@ -163,8 +163,8 @@ transfer() {
     for _ in 1 2 3; do
         printf -v delay 0.%03d $((5 + RANDOM % 25))
         {
-            sleep_without_fork "$delay" && links 'CUT * (to == leader)' &&
-                sleep_without_fork 0.2 && links 0
+            sleep "$delay" && links 'CUT * (to == leader)' &&
+                sleep 0.2 && links 0
         } &
         transfer_to $((leader % 3 + 1))
         wait $!

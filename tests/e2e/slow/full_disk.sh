@@ -44,7 +44,7 @@ assert_value() { # key, number of the node
 count=0
 # If the leader's disk fills first, the leader rejects writes for about a second, until
 # the followers have reported their free space. So retry a rejected write once.
-is_written_with_retry() { is_written "$1" || { sleep_without_fork 2 && is_written "$1"; }; }
+is_written_with_retry() { is_written "$1" || { sleep 2 && is_written "$1"; }; }
 while is_written_with_retry "key$count"; do
     count=$((count + 1))
     ((count < 100)) || fail "100 MB were accepted on a disk of 80 MB"

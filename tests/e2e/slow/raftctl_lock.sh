@@ -139,7 +139,7 @@ case_rotation() {
     wait_until 10 has_waiter
     wait_until 10 grep -q before "$absolute_work/watch"
     rotate_token
-    sleep_without_fork 8 # longer than the lock lasts without a renewal
+    sleep 8 # longer than the lock lasts without a renewal
     # This client's copy of the file has both tokens, with the old one first.
     expect_raftctl 0: --secrets "$absolute_work/both" put watched after
     wait_until 10 grep -q after "$absolute_work/watch" || fail "the watch missed a change"
