@@ -58,6 +58,7 @@ for file in verbs.h expect.h docs/scenarios.md; do
 done
 bash tests/e2e/package/completion.sh "$root/usr"
 bash tests/e2e/package/library.sh "$root"
+bash tests/e2e/package/foreign.sh "$root/usr/lib"
 make -s uninstall DESTDIR="$root" prefix=/usr
 left=$(find "$root/usr" ! -type d -o -name '*raft*')
 [ -z "$left" ] || {

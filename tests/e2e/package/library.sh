@@ -65,7 +65,7 @@ installed() {
 assert_equal "the installed include directory" "$(PKG_CONFIG_PATH=$root/usr/lib/pkgconfig \
     pkg-config --variable=includedir raftreplica)" /usr/include/raftreplica
 declared=$(cc -E -P "$root/usr/include/raftreplica/raft/replica/replica.h" |
-    grep -o 'replica_[a-z_]*(' | tr -d '(' | sort)
+    grep -o 'replica_[a-z_0-9]*(' | tr -d '(' | sort)
 assert_equal "symbols that the archive exports" "$(exported "$root/usr/lib/libraftreplica.a")" \
     "$declared"$'\ntrial_main'
 assert_equal "symbols that the archive with HTTP exports" \
