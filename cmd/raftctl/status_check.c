@@ -5,17 +5,11 @@
 #include "cmd/raftctl/status_check.h"
 
 #include <poll.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "net/clock.h"
 
 enum { CATCH_UP_SECONDS = 5, POLL_MS = 100 };
-
-static uint64_t number_of(const cJSON *object, const char *name)
-{
-    return strtoull(ctl_display_string(object, name), NULL, 10);
-}
 
 static bool is_null(const cJSON *object, const char *name)
 {
@@ -24,7 +18,7 @@ static bool is_null(const cJSON *object, const char *name)
 
 struct progress_goal status_check_goal(const cJSON *cluster)
 {
-    return (struct progress_goal){.index = number_of(cluster, "commit"),
+    return (struct progress_goal){.index = ctl_number(cluster, "commit"),
                                   .deadline_ns = net_clock_ns() +
                                                  CATCH_UP_SECONDS * NS_PER_S};
 }
@@ -55,7 +49,7 @@ static const char *problem_of(const cJSON *member, raft_index index,
     if (must_forward && is_null(member, "lag")) {
         return "cannot forward requests to the leader";
     }
-    if (!is_null(member, "match") && number_of(member, "match") < index) {
+    if (!is_null(member, "match") && ctl_number(member, "match") < index) {
         return "lags behind: it has not stored the committed entries in time";
     }
     return NULL;
