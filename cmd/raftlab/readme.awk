@@ -34,7 +34,7 @@ END {
     print "    make grade          # prints your points, and what to look at next"
     print "    make story          # shows a failing run of your code, as text and as a diagram"
     print "    build/raftsim FILE  # plays a scenario of tests/scenarios/ on your code"
-    print "    make step           # opens a debugger"
+    print "    make step TEST=NAME # opens a rule or a test in a debugger"
     print "    make cluster        # runs three real servers on your code (may call sudo)"
     print "    make deps           # installs missing packages (may call sudo)\n"
     print "The first `make grade` can take a minute or two.\n"
