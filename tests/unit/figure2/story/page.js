@@ -27,7 +27,7 @@ function readStory(text) {
       const [number, id, cause] = columns.map(Number);
       story.events.push({
         number, id, cause, text: columns[3], caption: story.caption.pop(),
-        effect: [], printed: [], ran: [], servers: {},
+        mistake: [], effect: [], printed: [], ran: [], servers: {},
       });
     } else if (kind === 'state') {
       event.servers[columns[0]] = readFields(columns.slice(1));
@@ -69,6 +69,7 @@ function emphasized(text, pattern) {
 function addRow(event, i) {
   const heading = emphasized(event.text, /(^\w+\(.*?\)|[A-Z][a-z]+[A-Z]\w+(?: reply)?)/);
   event.row = element('div', 'row', event.id ? `S${event.id} ` : '', ...heading,
+    ...event.mistake.map((text) => element('div', 'mistake', `Likely mistake: ${text}`)),
     ...event.effect.map((text) => element('div', 'effect', text.replace(/ -> /g, '→'))),
     ...event.printed.map((text) => element('pre', 'printed', text)));
   event.row.addEventListener('click', () => show(i));
@@ -178,6 +179,15 @@ function onKey(press) {
   }
 }
 
+// The page opens at the failure, from where an earlier mistake may be out of sight.
+function linkToMistake({number, mistake}, i) {
+  for (const text of mistake) {
+    const button = element('button', '', `event ${number}`);
+    button.addEventListener('click', () => show(i));
+    byId('cause').append('The likely mistake is in ', button, `: ${text}`);
+  }
+}
+
 const diagramWidth = MARGIN + LANE * (ids.length - 0.5);
 for (const kind of ['failure', 'detail', 'about']) {
   byId(kind).textContent = story[kind].join('\n');
@@ -186,6 +196,7 @@ byId('diagram').setAttribute('width', diagramWidth);
 byId('rows').style.setProperty('--diagram-width', `${diagramWidth}px`);
 byId('names').append(...ids.map((id) => shape('text', {x: x(id), y: 15}, `S${id}`)));
 events.forEach(addRow);
+events.forEach(linkToMistake);
 drawDiagram();
 new ResizeObserver(drawDiagram).observe(byId('rows'));
 byId('back').addEventListener('click', () => show(position - 1));

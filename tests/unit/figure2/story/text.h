@@ -11,6 +11,7 @@
  *     rule TEXT                    a rule test that fails, too
  *     caption TEXT                 introduces the next events
  *     event NUMBER ID CAUSE TEXT   CAUSE is the event that sent its message
+ *     mistake TEXT                 why the latest event is the likely cause
  *     effect TEXT                  something that the latest event did
  *     printed TEXT                 a line that the student's code printed
  *     ran TEXT                     the student's functions that it called
