@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "cmd/raftsim/cluster/assertions.h"
 #include "raft/base/check.h"
 #include "raft/node/core_hooks.h"
 
@@ -40,8 +41,11 @@ static bool asserts_safety(const char *reason)
  * and jumps back to sim_guard(). */
 static void on_panic(const char *reason, const char *file, int line)
 {
-    snprintf(guard.violation, guard.violation_bytes, "core: %s (%s:%d)", reason,
-             file, line);
+    const char *meaning = sim_assertion_meaning(file, reason);
+
+    snprintf(guard.violation, guard.violation_bytes, "core: %s (%s:%d)%s%s",
+             reason, file, line, meaning == NULL ? "" : " is false: ",
+             meaning == NULL ? "" : meaning);
     jump_back(asserts_safety(reason) ? FAILURE_SAFETY : FAILURE_CRASH);
 }
 

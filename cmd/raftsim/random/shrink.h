@@ -16,6 +16,7 @@
 
 #include "cmd/raftsim/scenario/scenario.h"
 
+struct player;
 struct shrink;
 
 enum { SHRINK_PROPERTY_BYTES = 200, SHRINK_FAILURE_BYTES = 320 };
@@ -27,6 +28,16 @@ enum { SHRINK_PROPERTY_BYTES = 200, SHRINK_FAILURE_BYTES = 320 };
  * this limit gives the same result on every machine. */
 struct shrink *shrink_create(const struct scenario *scenario,
                              uint64_t max_events);
+
+/* Examines a player that has reached the end of its scenario. Returns a static
+ * description of what is wrong, or NULL. */
+typedef const char *shrink_final_check(struct player *player);
+
+/* Like shrink_create(), but for a scenario that runs to its end, and only then
+ * fails `check`. */
+struct shrink *shrink_create_with_check(const struct scenario *scenario,
+                                        uint64_t max_events,
+                                        shrink_final_check *check);
 void shrink_destroy(struct shrink *shrink); /* accepts NULL */
 
 /* Shortens and simplifies the scenario as far as possible without losing the
@@ -43,6 +54,9 @@ const char *shrink_failure(const struct shrink *shrink);
 
 /* Returns the number of lines in the shortest failing scenario so far. */
 size_t shrink_line_count(const struct shrink *shrink);
+
+/* Returns the shortest failing scenario so far, which points into `shrink`. */
+struct scenario shrink_result(const struct shrink *shrink);
 
 /* Writes the shortest failing scenario so far to `out`. */
 void shrink_write(const struct shrink *shrink, FILE *out);

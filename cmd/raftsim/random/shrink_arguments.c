@@ -65,9 +65,7 @@ static void note_election(void *self, const struct sim_event *h)
  * array. */
 static bool *find_elections(const struct shrink *shrink)
 {
-    const struct scenario scenario = {.name = shrink->scenario->name,
-                                      .events = shrink->best,
-                                      .event_count = shrink->best_count};
+    const struct scenario scenario = shrink_result(shrink);
     bool *started_election = sim_calloc(shrink->best_count, sizeof(bool));
     bool *now = started_election;
     struct player *player = player_create(&scenario);

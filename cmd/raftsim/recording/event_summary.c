@@ -8,7 +8,6 @@
 #include <string.h>
 
 #include "cmd/raftsim/recording/rule_explanation.h"
-#include "cmd/raftsim/scenario/sim_text.h"
 
 typedef unsigned long long ull;
 
@@ -32,7 +31,8 @@ static void print_client_result(FILE *out, size_t server,
     }
 }
 
-static void print_sim_event(FILE *out, const struct sim_event *sim_event)
+static void print_sim_event(FILE *out, struct recording *recording,
+                            const struct sim_event *sim_event)
 {
     static const char *const deliveries[] = {[SIM_ARRIVED] = "arrives",
                                              [SIM_RECEIVER_DOWN] = "discarded",
@@ -42,12 +42,14 @@ static void print_sim_event(FILE *out, const struct sim_event *sim_event)
     case SIM_SENT:
         if (sim_event->number == 0) {
             fprintf(out, "%-9s ", deliveries[SIM_LOST]);
-            sim_print_message(out, sim_event->message);
+            fputs(recording_routed_message_text(recording, sim_event->message),
+                  out);
         }
         break;
     case SIM_RECEIVED:
         fprintf(out, "%-9s ", deliveries[sim_event->delivery]);
-        sim_print_message(out, sim_event->message);
+        fputs(recording_routed_message_text(recording, sim_event->message),
+              out);
         break;
     case SIM_PROPOSED:
         fprintf(out, "proposed  by S%zu: new log entry %llu in term %llu",
@@ -88,7 +90,7 @@ static void add_line(struct event_summary *event_summary,
     FILE *out = arena_text_open(&recording->arena);
     const char *line;
 
-    print_sim_event(out, sim_event);
+    print_sim_event(out, recording, sim_event);
     line = arena_text_close(&recording->arena, out);
     if (line[0] != '\0') {
         event_summary->lines[event_summary->line_count++] = line;
