@@ -1,113 +1,161 @@
 # differ.awk - compares two transcripts of a scenario: one from the student's Raft, and
 # one from the reference implementation. Prints the first event at which they differ,
-# and the last events of the student's run.
+# with only the lines that the other transcript lacks, and then how the student's run ends.
 #
-# To compare the student's simulator output with the correct output, run:
-#   awk -v stops=ERROR -f rules.awk -f differ.awk raft/rules.h STUDENT REFERENCE
+#   awk -v stops=1 -f rules.awk -f differ.awk raft/rules.h STUDENT REFERENCE
 #
-# - STUDENT is a file with the simulator's output for the student's Raft.
-# - REFERENCE is a file with its output for the reference implementation.
-# - ERROR is the error message if the student's Raft aborted, and otherwise empty.
+# `stops` is set if a crash or a violation may have cut the student's last event short.
 
-# Records the number and name of a scenario's event, from a line such as "4 crash S2" in
-# the simulator's output.
-function note_event(    event)
-{
-    number = $1
-    event = $0
-    sub(/^ *[0-9]+ +/, "", event)
-    name[number] = event
-}
-
-function note(which, text,    key)
-{
-    key = FILENAME SUBSEP number SUBSEP which
-    lines[key] = lines[key] text "\n"
-}
-
-function has(all, line) { return index("\n" all, "\n" line "\n") > 0 }
-
-# Prints up to three lines that are in `all` but not in `others`.
-function print_others(head, all, others,    line, i, n, printed)
-{
-    n = split(all, line, "\n")
-    for (i = 1; i < n && printed < 3; i++) {
-        if (!has(others, line[i])) {
-            wrap(head, "              ", line[i])
-            head = "              "
-            printed++
-        }
-    }
-    if (!printed) {
-        print head "(no corresponding output)"
-    }
-}
-
-function print_both(which)
-{
-    if (stops != "" && at == last[ours]) {
-        wrap("  yours       ", "              ", "aborts: " stops)
-        print_others("  reference   ", lines[right, at, which], "")
-        return
-    }
-    print_others("  yours       ", lines[ours, at, which], lines[right, at, which])
-    print_others("  reference   ", lines[right, at, which], lines[ours, at, which])
-}
-
-FNR == 1 { number = 0 }
-/^ *[0-9]+  [a-z]/ { note_event(); last[FILENAME] = number; next }
-/^ {0,1} *$/ || /^====/ { which = ""; next }
-/^     [^ ]/ {
-    which = /^     in words / ? "words" : /^     (rules|why) / ? "" : "facts"
-    sub(/^     (in words  )?/, "")
-    if (which != "") {
-        note(which, $0)
-    }
-    next
-}
-# A more deeply indented line continues the previous line.
-which != "" && /^      +/ {
-    sub(/^ +/, " ")
-    key = FILENAME SUBSEP number SUBSEP which
-    sub(/\n$/, "", lines[key])
-    lines[key] = lines[key] $0 "\n"
-}
-
-END {
+BEGIN {
     ours = ARGV[2]
     right = ARGV[3]
-    if (!(ours in last)) {
-        exit # the student's run ended before its first event
+    margin = sprintf("%14s", "")
+    MAX_SENTENCES = 32 # a transcript may have dropped some, if an event has this many
+}
+
+function add(group, text)
+{
+    if (!((run, number, group, text) in has)) {
+        has[run, number, group, text] = 1
+        lines[run, number, group, ++line_count[run, number, group]] = text
     }
-    for (at = 1; at <= last[ours]; at++) {
-        if (lines[ours, at, "facts"] != lines[right, at, "facts"]) {
-            break
+}
+
+# Fills in `ids` from a set of servers such as "S1,S3..S5", and returns their number.
+function expand(servers, ids,    ranges, n, i, id, total)
+{
+    n = split(servers, ranges, ",")
+    for (i = 1; i <= n; i++) {
+        for (id = substr(ranges[i], 2, 1) + 0; id <= substr(ranges[i], length(ranges[i])) + 0; id++) {
+            ids[++total] = "S" id
         }
     }
-    if (at > last[ours] && stops != "") {
-        at = last[ours] # the student's run aborted here, while the reference continued
+    return total
+}
+
+# A transcript merges equal lines about several servers. They are compared one by one.
+function add_each(group, text,    before, after, ids, n, i)
+{
+    if (!match(text, /^[a-z ]+ (S[0-9]>)?S[0-9][,.]/)) {
+        add(group, text)
+        return
     }
-    if (at > last[right]) {
-        exit # the transcripts do not differ
+    match(text, /S[0-9]((,|\.\.)S[0-9])+/)
+    before = substr(text, 1, RSTART - 1)
+    after = substr(text, RSTART + RLENGTH)
+    n = expand(substr(text, RSTART, RLENGTH), ids)
+    for (i = 1; i <= n; i++) {
+        add(group, before ids[i] after)
     }
-    print "\nThe first difference from the reference implementation is at event " at ", " name[at] ":"
-    if (lines[ours, at, "words"] != lines[right, at, "words"]) {
-        print_both("words")
-    } else {
-        print_both("facts")
+}
+
+# Files the line in `pending`, now that its continuation lines have been read.
+function end_line()
+{
+    gsub(/ +/, " ", pending)
+    if (sub(/^in words /, "", pending)) {
+        add("words", pending)
+    } else if (pending ~ /^S[0-9] /) {
+        changed[run, number, substr(pending, 2, 1)] = pending
+        is_complete[run, number] = 1
+    } else if (pending ~ /^(rules|why) /) {
+        is_complete[run, number] = 1
+    } else if (pending != "") {
+        add_each("facts", pending)
     }
-    at = at < last[ours] - 5 ? last[ours] - 5 : at + 1
-    for (; at <= last[ours]; at++) {
-        n = split(lines[ours, at, "words"], line, "\n")
-        if (n > 1) {
+    pending = ""
+}
+
+/^      +[^ ]/ && pending != "" { pending = pending $0; next }
+{ end_line() }
+FNR == 1 { run = FILENAME; number = 0 }
+/^ *[0-9]+  [a-z]/ {
+    last[run] = number = $1 + 0
+    sub(/^ *[0-9]+ +/, "")
+    name[number] = $0
+}
+/^     [^ ]/ { pending = substr($0, 6) }
+
+# Returns up to three lines of event `at` that one run has and the other lacks.
+function only_in(one, other, group,    i, text, found, count)
+{
+    for (i = 1; i <= line_count[one, at, group] && count < 3; i++) {
+        text = lines[one, at, group, i]
+        if (!((other, at, group, text) in has)) {
+            found = found text "\n"
+            count++
+        }
+    }
+    return found
+}
+
+# A transcript shows a server's state only when it changes.
+function state_of(one, id)
+{
+    if ((one, at, id) in changed) {
+        state[one, id] = changed[one, at, id]
+    }
+    return state[one, id]
+}
+
+function is_cut_short() { return stops && at == last[ours] && !((ours, at) in is_complete) }
+
+# Returns the state, after event `at`, of the first server that differs in the other run.
+function state_only_in(one, other,    id)
+{
+    for (id = 1; id <= 9 && !is_cut_short(); id++) {
+        if (state_of(one, id) != state_of(other, id)) {
+            return state_of(one, id) "\n"
+        }
+    }
+    return ""
+}
+
+function differs_in(group)
+{
+    return only_in(ours, right, group) != "" || only_in(right, ours, group) != ""
+}
+
+function has_all_sentences(one) { return line_count[one, at, "words"] < MAX_SENTENCES }
+
+function print_side(head, one, other,    in_words, text, line, n, i)
+{
+    in_words = has_all_sentences(one) && has_all_sentences(other) && differs_in("words")
+    text = only_in(one, other, in_words ? "words" : "facts") state_only_in(one, other)
+    if (one == ours && is_cut_short()) {
+        text = text "(stops during this event)\n"
+    }
+    n = split(text == "" ? "(does not do that)\n" : text, line, "\n")
+    for (i = 1; i < n; i++) {
+        wrap(i == 1 ? head : margin, margin "  ", line[i])
+    }
+}
+
+function print_ending(    n, i, told)
+{
+    for (at = at < last[ours] - 5 ? last[ours] - 5 : at + 1; at <= last[ours]; at++) {
+        n = line_count[ours, at, "words"]
+        if (n > 0) {
             if (!told++) {
                 print "\nHow your run ends:"
             }
             wrap("  event " at ", ", "    ", name[at])
         }
-        for (i = n > 4 ? n - 3 : 1; i < n; i++) {
-            wrap("    ", "    ", line[i])
+        for (i = n > 3 ? n - 2 : 1; i <= n; i++) {
+            wrap("    ", "    ", lines[ours, at, "words", i])
         }
     }
-    print ""
+}
+
+END {
+    end_line()
+    for (at = 1; at <= last[ours] && at <= last[right]; at++) {
+        if (differs_in("facts") || state_only_in(ours, right) != "") {
+            print "\nThe first difference from the reference implementation is at event " at ", " name[at] ":"
+            print_side("  yours       ", ours, right)
+            print_side("  reference   ", right, ours)
+            print_ending()
+            break
+        }
+    }
 }

@@ -4,60 +4,48 @@
 #
 # shellcheck shell=bash disable=SC2154
 
-# After a crash, repeats the run with AddressSanitizer, and prints the calls in the
-# student's files that led to it. Prints nothing if the sanitizer does not work here.
-locate_crash() {
-    local run=(--check ${goes_on:+"$goes_on"} "$story")
-    [[ $class =~ crash|timeout ]] || return 0
-    MAKEFLAGS='' "${MAKE:-make}" -s B="$B" CC="${CC:-cc}" "$work/raftsim-asan" >/dev/null 2>&1 ||
-        return 0
-    # After a crash, the saved scenario of a random run can be incomplete or missing.
-    [[ -z $failed_seed ]] ||
-        run=(--random --seeds "$failed_seed" "${random_options[@]}" --directory "$B")
-    ASAN_OPTIONS=detect_leaks=0:handle_segv=2 play "$work/raftsim-asan" "${run[@]}" \
-        2>&1 >/dev/null | tail -c 200000 | awk '
-        FILENAME == "lab.txt" {
-            if ($1 == "file") { name = $2; sub(/.*\//, "", name); path[name] = $2 }
-            next
-        }
-        sub(/.*ERROR: AddressSanitizer: /, "") { kind = " (" $1 ")" }
-        /#0 0x/ { stacks++ } # later stacks say where the memory was allocated
-        stacks == 1 && /#[0-9]+ 0x/ && shown < 4 {
-            name = $NF
-            sub(/.*\//, "", name)
-            if (split(name, part, ":") < 2 || !(part[1] in path)) next
-            sub(/.*#[0-9]+ 0x/, "")
-            printf "%s %s:%d, in %s()\n", shown++ ? "  called from" : "Your code stops" kind " at",
-                path[part[1]], part[2], $3
-        }' lab.txt -
+# raftsim saves a random run that stalls in full. Replaces it with a short one, if it can.
+shorten_stall() {
+    [[ $class == '[liveness]' && -n $failed_seed && -n $story ]] || return 0
+    play_for 20 "$work/draw-run" --shorten-stall "$story" "$work" >/dev/null || return 0
+    story=$work/stall.raft
+    breaks=$(sed -n '1s/^# //p' "$story")
 }
 
-# A transcript shows a server's state only when it changes, so the end of a stall has none.
-print_last_states() {
-    printf '\nThe last state of each server:\n'
+# Prints a scenario without its quiz questions, and keeps the numbers of its lines.
+without_questions() { # scenario
     awk '
-        /^     S[0-9] .* term=/ { state[server = $1] = $0; next }
-        /^      / && server != "" { state[server] = state[server] "\n" $0; next }
-        { server = "" }
-        END { for (i = 1; i <= 9; i++) if (("S" i) in state) print state["S" i] }' "$work/transcript"
+        $1 != "say" { is_question = 0 }
+        $1 == "say" && (is_question || /Predict:/) {
+            if (!is_question) sub(/ *Predict:.*/, "")
+            if (is_question || NF == 1) $0 = ""
+            is_question = 1
+        }
+        { print }' "$1"
 }
 
-# Plays the run on the student's Raft. Leaves its diagram, the end of its transcript and
-# the end of the student's own output in $work.
+# Plays the run on the student's Raft. Leaves its diagram, its transcript, who waits for
+# whom, and the end of the student's own output in $work.
 record_run() {
-    : >"$work/transcript"
+    local fails_at_end=''
+    : >"$work/run.txt"
     : >"$work/run.svg"
+    : >"$work/waits.txt"
+    : >"$work/printed"
+    [[ -n $story ]] || return 0
+    [[ ! $class =~ liveness|memory ]] || fails_at_end=--fails-at-end
+    without_questions "$story" >"$work/run.raft"
+    play_for 5 "$work/draw-run" ${goes_on:+"$goes_on"} ${fails_at_end:+"$fails_at_end"} \
+        "$work/run.raft" "$work" 2>&1 |
+        tail -c 4000 | tr '\000-\010\013-\037\177' '[?*]' |
+        awk '
+            /grade\.sh: line / { next } # the notice of bash that the program has crashed
+            !/: runtime error: / || !seen[$0]++' | tail -n 40 >"$work/printed"
+    [[ $class =~ liveness|expectation && -s $work/waits.txt ]] || return 0
     {
-        [[ -z $story ]] || play_for 5 "$work/draw-run" "$work/transcript" "$work/run.svg" \
-            ${goes_on:+"$goes_on"} "$story" 2>&1
-    } | tail -c 4000 | tail -n 40 | tr '\000-\010\013-\037\177' '[?*]' >"$work/printed"
-    if (($(wc -l <"$work/transcript") > 300)); then
-        echo "(This is the end of the run. All of it is in $work/transcript.)"
-        tail -n 300 "$work/transcript" | sed '1,/^$/d'
-        print_last_states
-    else
-        cat "$work/transcript"
-    fi >"$work/run.txt"
+        printf '\nWho waits for whom at the end of your run:\n'
+        sed 's/^/  /' "$work/waits.txt"
+    } >"$work/waits"
 }
 
 # Prints the reference implementation's diagram. A random run was recorded on the
@@ -67,7 +55,7 @@ draw_reference() {
     line=$(play "$right" --check "$story" 2>&1 | sed -n "s|^$story:\([0-9]*\):.*|\1|p")
     {
         echo 'title The reference implementation'
-        sed "${line:+$line,\$d;}/^title /d" "$story"
+        sed "${line:+$line,\$d;}/^title /d" "$work/run.raft"
     } >"$work/reference.raft"
     play "$right" --format svg "$work/reference.raft" || true
 }
@@ -87,9 +75,11 @@ print_preformatted() { # file
 }
 
 print_note() {
-    if [[ -s $work/transcript ]] && ! grep -q '^  1  ' "$work/transcript"; then
+    if [[ ! -s $work/run.txt ]]; then
+        echo 'This run is too large to show, or the simulator did not survive it.'
+    elif ! grep -qE '^ *[0-9]+  [a-z]' "$work/run.txt"; then
         echo 'A server fails as it starts, before the first event.'
-    elif [[ $story == tests/* ]]; then
+    elif grep -q '^say ' "$story"; then
         echo "The scenario's commentary describes a correct Raft."
     fi
 }
@@ -106,17 +96,22 @@ print_page() {
 body { margin: 12px 20px; font-family: sans-serif; }
 h2 { font-size: 20px; }
 pre { margin: 0; white-space: pre-wrap; overflow-wrap: anywhere; }
-header { display: flex; flex-wrap: wrap; gap: 8px 32px; }
-header pre:first-child { flex: 1 1 30em; color: #a8071a; }
+main { display: flex; flex-direction: column; max-height: calc(100vh - 24px); }
+header { display: flex; flex: none; flex-wrap: wrap; gap: 8px 32px; max-height: 35vh; overflow: auto; }
+header div { flex: 1 1 30em; }
+header div pre:first-child { color: #a8071a; }
+/* A reversed column starts scrolled to its end, where the failure is. */
+#run { display: flex; flex-direction: column-reverse; overflow: auto; border: 1px solid #888; }
 nav { margin: 8px 0; }
 nav a { margin-right: 20px; }
-svg { display: block; max-width: 100%; height: auto; }
+svg { display: block; flex: none; max-width: 100%; height: auto; }
 svg > text.fails { display: none; } /* the header has this message in full */
 </style>
-<header>
+<main><header><div>
 END
     print_preformatted "$work/failure"
-    sed '/./,$!d' "$work/difference" | sed '/^$/,$d' >"$work/first-difference"
+    print_preformatted "$work/waits"
+    echo '</div>'
     print_preformatted "$work/first-difference"
     echo '</header><nav>'
     ! grep -q 'class="number fails"' "$work/run.svg" || echo '<a href="#fails">The failing event</a>'
@@ -124,9 +119,9 @@ END
     [[ ! -s $work/printed ]] || echo '<a href="#printed">Your output</a>'
     [[ ! -s $work/reference.svg ]] || echo '<a href="#reference">The reference implementation</a>'
     print_note
-    echo '</nav>'
+    echo '</nav><div id="run" tabindex="0">'
     print_diagram "$work/run.svg" | sed 's/class="number fails"/id="fails" &/'
-    echo '<h2 id="text">Your run as text</h2>'
+    echo '</div></main><h2 id="text">Your run as text</h2>'
     print_preformatted "$work/run.txt"
     if [[ -s $work/printed ]]; then
         echo '<h2 id="printed">The end of your output</h2>'
@@ -144,7 +139,10 @@ print_text() {
     print_note
     cat "$work/run.txt"
     [[ ! -s $work/printed ]] || printf '\nThe end of your output:\n%s\n' "$(<"$work/printed")"
-    cat "$work/difference" "$work/failure"
+    [[ ! -s $work/first-difference ]] || echo
+    cat "$work/first-difference" "$work/waits"
+    echo
+    cat "$work/failure"
     printf '\nOpen %s in a browser to see this run as a diagram.\n' "$B/story.html"
 }
 
@@ -154,7 +152,7 @@ draw_run() {
             cat - "$work/failure" >"$B/story.txt"
         return
     fi
-    record_run
+    sed '/./,$!d' "$work/difference" | sed '/^$/,$d' >"$work/first-difference"
     # A run of thousands of events is of no use for comparison.
     if [[ -n $story ]] && (($(wc -l <"$story") <= 300)); then
         draw_reference

@@ -25,6 +25,8 @@ END {
         seen = "the test never ends"
     } else if (status == 139) {
         seen = "the test crashes"
+    } else if (status == 134 && seen == "" && cause == "") {
+        seen = "the test aborts"
     } else if (seen == "") {
         seen = cause != "" ? cause : c_line != "" ? "a check fails" : "the test exited early"
     }

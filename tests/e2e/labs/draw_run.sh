@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # draw_run.sh - tests what `make grade` and `make story` show a student whose lab fails a
-# scenario or a random run. Lab 5 also gets crashes, a stall and debugging output.
+# scenario or a random run. Lab 5 also gets crashes, memory errors, stalls and debugging
+# output.
 #   draw_run.sh LAB
 # Environment: B, MAKE.
 # shellcheck source-path=SCRIPTDIR source=../lib/e2e.bash
@@ -26,7 +27,7 @@ locates_crash() { # pattern
         ASAN_OPTIONS=detect_leaks=0 "$work/probe"; then
         has "$grade" "$1"
     else
-        lacks "$grade" 'Your code stops'
+        lacks "$grade" 'Your code stops|memory error'
     fi
 }
 
@@ -35,16 +36,18 @@ locates_crash() { # pattern
 grade_with() { # sed-script pattern
     local file
     for file in $files; do
-        { echo '#include <stdio.h>' && sed "$1" "$file"; } |
+        { printf '#include <%s.h>\n' stdio stdlib && sed "$1" "$file"; } |
             sed -E "s/^static (.*[ *]($functions)\()/\1/" >"$work/edited"
         cmp -s "$work/edited" "$lab/$file" || cp "$work/edited" "$lab/$file"
     done
     awk -v kept="$2" '!/^(test|story) / || !count++ || $0 ~ kept' "$work/lab.txt" >"$lab/lab.txt"
     make_in_lab grade >"$grade"
     make_in_lab story >"$story"
-    [[ $(tail -n 1 "$grade") == 'Next step: run make story'* ]] || fail "no next step: $(<"$grade")"
+    [[ $(tail -n 1 "$grade") =~ ^'Next step: '(run make story|fix the memory) ]] || fail "no next step: $(<"$grade")"
     has "$page" '<text class="title".*>Your Raft'
     has "$story" '^ *[0-9]+  [a-z]|fails as it starts'
+    lacks "$story" 'Predict:'
+    lacks "$page" 'Predict:'
 }
 
 case $number in
@@ -72,6 +75,26 @@ if ((number == 7)); then
 fi
 ((number == 5)) || exit 0
 
+# The first difference lists only what differs. The student's transcript is the reference's,
+# edited by the sed script.
+compare() { # sed-script stops
+    sed "$1" "$work/right" >"$work/ours"
+    awk -v stops="$2" -f cmd/raftlab/rules.awk -f cmd/raftlab/differ.awk raft/rules.h \
+        "$work/ours" "$work/right" >"$work/difference"
+}
+echo 'servers 3; timeout S1; run' >"$work/election.raft"
+"$B/raftsim" --format text "$work/election.raft" >"$work/right"
+compare '' 1
+lacks "$work/difference" .
+compare '/^  2  run/,/never/d' ''
+lacks "$work/difference" .
+compare 's/in flight S1>S2,S3/in flight S1>S2/' ''
+has "$work/difference" '^  reference +in flight S1>S3 request-vote'
+lacks "$work/difference" 'S1>S2'
+compare '/arrives .*request-vote/q' 1
+has "$work/difference" '^  yours +.stops during this event'
+lacks "$work/difference" request-vote
+
 # An assertion fails while a server restarts. Its unfinished state violates nothing.
 lacks "$grade" 'decreased to|at event ,'
 has "$grade" '^In a cluster: tests/scenarios/.*raft/log.c'
@@ -89,15 +112,26 @@ lacks "$page" '</script>'
 lacks "$story" $'\033'
 (($(grep script "$story" | wc -c) <= 4001)) || fail "the student's output is not bounded"
 
-# The lab works if the build with AddressSanitizer fails. A missing page is drawn again.
-rm "$lab/cmd/raftlab/print_stack.h" "$lab"/build/story.*
-make_in_lab story >"$story"
-has "$story" 'random seed [0-9]+: '
-lacks "$story" 'Your code stops'
+# A use after free is the main failure, although it shows up as a stall.
+grade_with '/^uint64_t raft_quorum_value/,/^{/s/^{/{ char *volatile p = malloc(1); free(p); \
+    volatile char stale = *p; (void)stale; return 0;/' fig8
+line=$(grep -n 'free(p)' "$lab/raft/quorum.c" | cut -d : -f 1)
+locates_crash '^Main failure: a memory error: memory is used after it was freed'
+locates_crash "It happens at raft/quorum.c:$((line + 1)), in raft_quorum_value"
+locates_crash "freed at raft/quorum.c:$line, in raft_quorum_value"
+locates_crash 'Fix the memory error below first'
+points=$(sed -n 's/^\([0-9]*\) of [0-9]* points$/\1/p' "$grade")
 
-# Batch grading draws nothing.
+# The lab works if the build with AddressSanitizer fails. A missing page is drawn again.
+rm -rf "$lab/cmd/raftlab/print_stack.h" "$lab/build/lab/asan" "$lab"/build/story.*
+make_in_lab story >"$story"
+has "$story" 'tests/scenarios/fig8.*, line [0-9]+: '
+lacks "$story" 'the memory error happens here'
+
+# Batch grading draws nothing, and gives the same points without the sanitizer.
 make_in_lab grade JSON=1 >"$grade"
 [[ ! -e $page ]] || fail "batch grading draws a page"
+has "$grade" "^.\"lab\":5,\"points\":$points,"
 
 # The simulator survives being interrupted within puts().
 sed "${start}"'s|^{|{ int puts(const char *); for (;;) { puts(""); }|' raft/membership.c |
@@ -109,10 +143,21 @@ for _ in 1 2 3; do
     wait_until 120 grep -q 'it never ends' "$grade" || fail "raftsim hangs after an endless loop"
 done
 
-# A stalled random run cannot be shortened.
+# A stalled random run is shortened.
 grade_with '/^uint64_t raft_quorum_value/,/^{/s/^{/{ return 0;/' none
-has "$page" 'Your Raft: the last 60 of [0-9]+ events'
+has "$grade" 'random seed [0-9]+: Liveness: the leader does not commit its last entry'
+has "$grade" 'The same failure as above'
+has "$page" 'waits to commit entry'
+has "$page" '>[0-9]{1,2} FAILS<'
 has "$story" '^ +match S[0-9]:.* next S[0-9]:'
 (($(wc -l <"$story") < 400)) || fail "the text of a long run is not bounded"
+
+# A scenario that stalls shows its events. A test that MB_2 only borrows does not blame it.
+grade_with 's/if (!rule_if(out, MB_6,/if (!client_is_waiting(r) || !rule_if(out, MB_6,/' \
+    'predecessors|joint-inherited-quiet'
+has "$grade" '^Main failure: tests/scenarios/joint-inherited-quiet'
+has "$grade" 'The membership change waits for the leader, S2.*C_old,new.*has committed'
+has "$story" '^  1  elect S1'
+(($(wc -l <"$story") < 400)) || fail "the text of a long event is not bounded"
 
 echo "draw_run: make story shows the student's run"
