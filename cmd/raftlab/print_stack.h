@@ -2,7 +2,7 @@
  *
  * print_stack.h - makes the simulator print the call stack and exit, where
  * sim_guard.c would recover from a crash, an assertion or an endless loop.
- * raftlab.mk includes it in the build with AddressSanitizer. */
+ * sanitize.mk includes it in the build with AddressSanitizer. */
 #ifndef RAFTLAB_PRINT_STACK_H
 #define RAFTLAB_PRINT_STACK_H
 
