@@ -76,10 +76,10 @@ FNR == 1 { run = FILENAME; number = 0 }
 }
 /^     [^ ]/ { pending = substr($0, 6) }
 
-# Returns up to three lines of event `at` that one run has and the other lacks.
-function only_in(one, other, group,    i, text, found, count)
+# Returns up to `most` lines of event `at` that one run has and the other lacks.
+function only_in(one, other, group, most,    i, text, found, count)
 {
-    for (i = 1; i <= line_count[one, at, group] && count < 3; i++) {
+    for (i = 1; i <= line_count[one, at, group] && count < most; i++) {
         text = lines[one, at, group, i]
         if (!((other, at, group, text) in has)) {
             found = found text "\n"
@@ -113,7 +113,7 @@ function state_only_in(one, other,    id)
 
 function differs_in(group)
 {
-    return only_in(ours, right, group) != "" || only_in(right, ours, group) != ""
+    return only_in(ours, right, group, 1) != "" || only_in(right, ours, group, 1) != ""
 }
 
 function has_all_sentences(one) { return line_count[one, at, "words"] < MAX_SENTENCES }
@@ -121,7 +121,8 @@ function has_all_sentences(one) { return line_count[one, at, "words"] < MAX_SENT
 function print_side(head, one, other,    in_words, text, line, n, i)
 {
     in_words = has_all_sentences(one) && has_all_sentences(other) && differs_in("words")
-    text = only_in(one, other, in_words ? "words" : "facts") state_only_in(one, other)
+    text = only_in(one, other, "words", in_words ? 3 : 0)
+    text = text only_in(one, other, "facts", in_words ? 1 : 3) state_only_in(one, other)
     if (one == ours && is_cut_short()) {
         text = text "(stops during this event)\n"
     }

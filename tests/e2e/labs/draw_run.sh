@@ -82,7 +82,7 @@ compare() { # sed-script stops
     awk -v stops="$2" -f cmd/raftlab/rules.awk -f cmd/raftlab/differ.awk raft/rules.h \
         "$work/ours" "$work/right" >"$work/difference"
 }
-echo 'servers 3; timeout S1; run' >"$work/election.raft"
+printf '%s\n' 'servers 3' 'timeout S1' run >"$work/election.raft"
 "$B/raftsim" --format text "$work/election.raft" >"$work/right"
 compare '' 1
 lacks "$work/difference" .
