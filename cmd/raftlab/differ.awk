@@ -66,7 +66,10 @@ function end_line()
     pending = ""
 }
 
-/^      +[^ ]/ && pending != "" { pending = pending $0; next }
+/^      +[^ ]/ && pending != "" {
+    pending = pending (pending ~ /^S[0-9] / ? "\n" : "") $0
+    next
+}
 { end_line() }
 FNR == 1 { run = FILENAME; number = 0 }
 /^ *[0-9]+  [a-z]/ {
@@ -100,12 +103,24 @@ function state_of(one, id)
 
 function is_cut_short() { return stops && at == last[ours] && !((ours, at) in is_complete) }
 
-# Returns the state, after event `at`, of the first server that differs in the other run.
+# Returns the lines of a server's state that one run has and the other lacks.
+function parts_only_in(one, other, id,    parts, n, i, found)
+{
+    n = split(state_of(one, id), parts, "\n")
+    for (i = 1; i <= n; i++) {
+        if (!index("\n" state_of(other, id) "\n", "\n" parts[i] "\n")) {
+            found = found (i > 1 ? "S" id : "") parts[i] "\n"
+        }
+    }
+    return found != "" ? found : "(the state of S" id " has no such line)\n"
+}
+
+# The same, for the first server whose state differs after event `at`.
 function state_only_in(one, other,    id)
 {
     for (id = 1; id <= 9 && !is_cut_short(); id++) {
         if (state_of(one, id) != state_of(other, id)) {
-            return state_of(one, id) "\n"
+            return parts_only_in(one, other, id)
         }
     }
     return ""

@@ -58,7 +58,7 @@ sanitize_runs() {
         return
     fi
     # After a crash, the saved scenario of a random run can be incomplete or missing.
-    if [[ -n $failed_seed && ! -s $asan/report ]] &&
+    if [[ -n $failed_seed && ($class =~ crash|timeout || -z $story) && ! -s $asan/report ]] &&
         has_memory_error raftsim --random --seeds "$failed_seed" "${random_options[@]}" \
             --directory "$asan"; then
         class='[memory]' breaks='the memory error happens in this run'

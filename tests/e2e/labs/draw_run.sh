@@ -91,6 +91,9 @@ lacks "$work/difference" .
 compare 's/in flight S1>S2,S3/in flight S1>S2/' ''
 has "$work/difference" '^  reference +in flight S1>S3 request-vote'
 lacks "$work/difference" 'S1>S2'
+compare 's/next S2:1/next S2:9/' ''
+has "$work/difference" '^  yours +S1 match .* next S2:9'
+lacks "$work/difference" term=
 compare '/arrives .*request-vote/q' 1
 has "$work/difference" '^  yours +.stops during this event'
 lacks "$work/difference" request-vote
@@ -147,6 +150,7 @@ done
 grade_with '/^uint64_t raft_quorum_value/,/^{/s/^{/{ return 0;/' none
 has "$grade" 'random seed [0-9]+: Liveness: the leader does not commit its last entry'
 has "$grade" 'The same failure as above'
+make_in_lab grade | cmp - "$grade" || fail "grading again gives other feedback"
 has "$page" 'waits to commit entry'
 has "$page" '>[0-9]{1,2} FAILS<'
 has "$story" '^ +match S[0-9]:.* next S[0-9]:'
