@@ -8,7 +8,8 @@
 
 /* Returns false if neither the program nor any shared object that is loaded now
  * contains the library. Returns true if one does, or if that cannot be
- * determined, as on macOS. Any thread may call this. */
+ * determined, as on macOS. The time grows with the size of the loaded code. Any
+ * thread may call this. */
 bool tls_library_may_be_present(void);
 
 #endif
