@@ -23,20 +23,6 @@ struct progress_goal status_check_goal(const cJSON *cluster)
                                                  CATCH_UP_SECONDS * NS_PER_S};
 }
 
-static const cJSON *member_with_id(const cJSON *cluster, const char *id)
-{
-    const cJSON *member;
-
-    cJSON_ArrayForEach(member,
-                       cJSON_GetObjectItemCaseSensitive(cluster, "members"))
-    {
-        if (strcmp(ctl_display_string(member, "id"), id) == 0) {
-            return member;
-        }
-    }
-    return NULL;
-}
-
 /* Judges a member by its entry in its own response to GET /cluster. A follower
  * forwards that request to the leader. If it cannot, it responds itself, with
  * its own "match" and with null for "lag". */
@@ -63,7 +49,7 @@ const char *status_check_progress(const char *address, const char *id,
         struct ctl client = {.servers = address};
 
         (void)ctl_fetch(&client, "GET /cluster");
-        const char *problem = problem_of(member_with_id(client.json, id),
+        const char *problem = problem_of(ctl_member_with_id(client.json, id),
                                          goal->index, must_forward);
 
         cJSON_Delete(client.json);

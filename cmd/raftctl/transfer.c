@@ -53,6 +53,11 @@ static int request_transfer(struct ctl *c, const cJSON *target)
     return ctl_send_change(c, "POST /cluster/transfer", body);
 }
 
+static bool has_state(const cJSON *stats, const char *state)
+{
+    return strcmp(ctl_display_string(stats, "state"), state) == 0;
+}
+
 /* A new leader rejects membership changes until it has committed an entry of
  * its own term. Its log ends with one from the moment that it leads. */
 static void await_first_commit(const char *address)
@@ -67,8 +72,7 @@ static void await_first_commit(const char *address)
         const cJSON *stats =
             cJSON_GetObjectItemCaseSensitive(client.json, "data");
 
-        if (goal == UINT64_MAX &&
-            strcmp(ctl_display_string(stats, "state"), "Leader") == 0) {
+        if (goal == UINT64_MAX && has_state(stats, "Leader")) {
             goal = ctl_number(stats, "last_log_index");
         }
         if (ctl_number(stats, "commit_index") >= goal) {
@@ -79,12 +83,36 @@ static void await_first_commit(const char *address)
     cJSON_Delete(client.json);
 }
 
+/* An advertised address can lead elsewhere, as when raftctl uses a tunnel.
+ * Returns true if it leads to the successor, or to another follower of this
+ * cluster that can forward requests. No other knows the successor's "match". */
+static bool is_address_usable(const struct ctl *c,
+                              const struct successor *successor)
+{
+    struct ctl client = {.servers = successor->address};
+
+    (void)ctl_fetch(&client, "GET /raft/stats");
+    const bool is_follower = has_state(
+        cJSON_GetObjectItemCaseSensitive(client.json, "data"), "Follower");
+
+    (void)ctl_fetch(&client, "GET /cluster");
+    const cJSON *member = ctl_member_with_id(
+        client.json, ctl_display_string(successor->member, "id"));
+    const bool is_usable = is_follower && ctl_number(member, "match") != 0 &&
+                           strcmp(ctl_display_string(client.json, "cluster"),
+                                  ctl_display_string(c->json, "cluster")) == 0;
+
+    cJSON_Delete(client.json);
+    return is_usable;
+}
+
 bool ctl_hand_over(const struct ctl *c, const cJSON *members,
                    char address[CTL_ADDRESS_BYTES])
 {
     const struct successor successor = find_successor(c, members);
     struct ctl client = {.servers = c->servers};
     const bool is_done = successor.fitness >= CTL_LOW_ON_SPACE &&
+                         is_address_usable(c, &successor) &&
                          request_transfer(&client, successor.member) == CTL_OK;
 
     cJSON_Delete(client.json);
