@@ -293,7 +293,8 @@ static void check_elections(const struct server *s, const struct event *event,
            "hears from its leader, but does not reset its election timer");
     if (m->type == REQUEST_VOTE && has_new_term && s->voted_for != m->from) {
         forbid(s->voted_for != NOBODY, "ALL_2", "keeps its vote in a new term");
-        forbid(!is_ahead_of_candidate(s, m), "RV_2 or UP_1",
+        forbid(outcome->sent_count > 0 && !is_ahead_of_candidate(s, m),
+               "RV_2 or UP_1",
                "denies its unused vote to a candidate whose log is up to date");
     }
 }
