@@ -31,7 +31,10 @@ FILENAME !~ /\/(figure2|paper)\// {
         call_line = FNR
     }
     if ((code " ") ~ ("(^[ \t]*|, *|Fig3:)" tag "[ ,):]") && code !~ /rule_limit/) {
-        print FILENAME ":" call_line
+        print FILENAME ":" (call_line ? call_line : FNR)
+    }
+    if (code ~ /;/) {
+        call_line = 0
     }
     next
 }
