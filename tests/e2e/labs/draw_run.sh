@@ -12,6 +12,7 @@ export CFLAGS=-Werror # the same flags as labs.sh, so that its build of the lab 
 [[ ! -d ${B:=build}/grade/lab ]] || cp -Rp "$B/grade/lab" "$lab"
 sh cmd/raftlab/lab.sh "$number" "$lab" >/dev/null
 cp "$lab/lab.txt" "$work/lab.txt"
+rm -f "$lab/cmd/raftlab/given/checksums" # lab.txt is edited below
 files=$(sed -n 's/^file //p' "$lab/lab.txt")
 functions=$(sed -n 's/() $//; s/() /|/g; s/^ours //p' "$lab/lab.txt")
 page=$lab/build/story.html grade=$work/grade story=$work/story
