@@ -20,7 +20,7 @@ static bool is_in_time(int *missed, bool is_due)
 void check_campaign(const struct server *s, int asked,
                     const struct server *disk)
 {
-    const struct server_record *was = &server_records[s->id];
+    struct server_record *was = &server_records[s->id];
     const struct config c = config_of(s, was->last_index);
     const int voters = c.phase == JOINT ? c.c_old | c.c_new : c.c_old;
     const int missing = voters & ~asked & ~SERVER(s->id);
@@ -28,6 +28,8 @@ void check_campaign(const struct server *s, int asked,
     if (was->role == LEADER) {
         expect_number("currentTerm", s->current_term, was->term,
                       "a leader starts no election (FLW_2, CND_4)");
+        /* It may step down here, for lack of replies (CheckQuorum). */
+        was->role = s->role;
         return;
     }
     if (s->current_term == was->term) {
