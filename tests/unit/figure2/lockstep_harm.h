@@ -22,6 +22,10 @@ void harm_start(void);
 void harm_check_applied(const struct server *s, int index, int command);
 void harm_check_leader(const struct server *s);
 
+/* Fails the test if a server repeats or skips a command by applying `index`
+ * right after `previous`, which is 0 after a boot. */
+void harm_check_order(const struct server *s, int previous, int index);
+
 /* Names the servers and entries of the violation, or returns "". */
 const char *harm_detail(void);
 
