@@ -48,7 +48,7 @@ expect "one job runs even if no thread is left" cpus 1
 
 # ---- The runner ----------------------------------------------------------------
 mkdir -p "$root/tests/check"
-cp tests/check/{run_tests.sh,limit.bash} "$root/tests/check"
+cp tests/check/{run_tests.sh,rule_table.sh,limit.bash} "$root/tests/check"
 write tests/passes.sh 'echo 1 passed'
 
 # Runs a copy of the runner, and reads from its trace how many jobs it starts.
