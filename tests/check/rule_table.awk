@@ -81,10 +81,18 @@ program in has_run && (name = name_of_test($0)) != "" && (tag = tested_rule(name
     total[row_of(tag)]++
     if (verdict[program, name] == "passed") {
         passed[row_of(tag)]++
-    } else if (verdict[program, name] == "failed" && !has_failed[tag]++) {
-        failures[++failure_count] = "A test of " tag " fails. " says[tag] "\n" \
-            "    make step TEST=" step_name(name, tag)
+    } else if (verdict[program, name] == "failed") {
+        failed[row_of(tag)]++
+        if (!(tag in failing_test)) {
+            failing_test[tag] = step_name(name, tag)
+        }
     }
+}
+
+function remark_on(row,    not_run)
+{
+    not_run = total[row] - passed[row] - failed[row] # after a crash
+    return (failed[row] ? "  FAIL" : "") (not_run ? "  " not_run " not run" : "")
 }
 
 # Lists the tags of a row, with each family as a range such as AE_1..5.
@@ -107,11 +115,15 @@ END {
     printf "\n%-26s %-28s %s\n", "The paper", "Rules (make step TEST=AE_3)", "Tests passed"
     for (row = 1; row <= row_count; row++) {
         printf "%-26s %-28s %3d of %d%s\n", titles[row], tags_in(row), passed[row], total[row],
-            (passed[row] < total[row] ? "  FAIL" : "")
+            remark_on(row)
     }
     print ""
-    for (i = 1; i <= failure_count && i <= MAX_FAILURES; i++) {
-        print failures[i]
+    # The basic rules come first, because the tests of later ones depend on them.
+    for (i = 1; i <= rule_count; i++) {
+        if (all[i] in failing_test && ++failure_count <= MAX_FAILURES) {
+            print "A test of " all[i] " fails. " says[all[i]]
+            print "    make step TEST=" failing_test[all[i]]
+        }
     }
     if (failure_count > MAX_FAILURES) {
         print "In all, tests of " failure_count " rules fail."
