@@ -76,6 +76,14 @@ for marker in 'lab.txt=lab 1' docs/teaching.md tests/mutants/m01.mut; do
     takes "$stub"
 done
 
+merged=('b/lab.txt=lab 7\r\njoined 7|4|5\r' b/raft/membership.c)
+hand_in "${merged[@]}" 'c/lab.txt=lab 6\njoined 6|4' c/raft/membership.c
+takes b/raft/membership.c
+hand_in "${merged[@]}" "${handout[@]}" a/raft/membership.c
+takes a/raft/membership.c
+hand_in "${merged[@]}" membership.c
+refuses 'could be membership.c'
+
 # ---- Work that the grader cannot read ---------------------------------------
 
 hand_in
