@@ -47,6 +47,12 @@ for name in SRC/MEMBERSHIP.C 'membership (1).c' membership.c.txt doe_LATE_12_34_
 done
 hand_in membership.c {.history,__MACOSX,a/build}/membership.c $'two\nlines/membership.c'
 takes membership.c
+for name in test_my_membership.c membership_tests.c; do
+    hand_in membership.c membership_change.c "$name"
+    takes membership.c
+    hand_in "${handout[@]}" "a/$name"
+    refuses "may be in ./a/$name"
+done
 
 # ---- Several versions -------------------------------------------------------
 
