@@ -24,6 +24,7 @@ stop_all_processes() {
     [[ ! -e $work/hidden.pid ]] || mv "$work/hidden.pid" "$work/ann/node1.pid"
     cluster ann down
     cluster bob down
+    cluster copy down
 }
 write_owner() { expect_eventual_body "a write" true -XPUT -d "$2" "http://$host:$1/v1/kv/owner"; }
 expect_owner() { # first HTTP port, owner
@@ -48,6 +49,15 @@ expect '0:*' ann up "$first"
 wait "$bob"
 [[ ! -e $work/bob/node2.log ]] || fail "Bob started node2 before node1 had its ports"
 write_owner "$first" ann
+
+# ---- A running cluster does not start a second time, on any ports --------------
+mkdir -p "$work/copy/node1"
+cp "$work/ann/shape" "$work/copy"
+cp "$work/ann/node1/identity" "$work/copy/node1"
+refusal="1:cluster: port $first of node1 is in use*stop that server first"
+expect "$refusal" copy up
+expect "$refusal" copy up "$second"
+expect "$refusal" ann/ up "$second" # another spelling of the directory
 
 # ---- The status shows a server without a pid file only if it is one's own ------
 mv "$work/ann/node1.pid" "$work/hidden.pid"
