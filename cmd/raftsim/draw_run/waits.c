@@ -236,7 +236,10 @@ void waits_print(FILE *out, struct recording *recording)
                        .exchanges_left = 2};
     bool has_leader = false;
 
-    if (last->event->verb == SCENARIO_EXPECT && e.state->message_count > 0) {
+    /* The cluster has not stalled if the scenario stopped with messages still
+     * to be delivered. */
+    if (e.state->message_count > 0 && (last->event->verb == SCENARIO_EXPECT ||
+                                       recording->result == PLAYER_INVALID)) {
         return;
     }
     for (size_t i = 0; i < e.state->server_count; i++) {
