@@ -114,18 +114,20 @@ struct phrase describe_config(const struct raft_config *config)
     return p;
 }
 
+struct phrase describe_id(raft_server_id id)
+{
+    return id == RAFT_NO_SERVER ? phrase_of("null")
+                                : phrase_of("S%" PRIu64, id);
+}
+
 struct phrase describe_server(const struct raft *r)
 {
-    const struct phrase vote = r->voted_for == RAFT_NO_SERVER
-                                   ? phrase_of("null")
-                                   : phrase_of("S%" PRIu64, r->voted_for);
-
     return phrase_of(
         "S%" PRIu64 ", a %s in term %" PRIu64 ", with votedFor %s, "
         "commitIndex %" PRIu64 ", log terms %s and the configuration %s",
-        r->settings.id, describe_role(r->role), r->current_term, vote.text,
-        r->commit_index, describe_log(&r->log).text,
-        describe_config(&r->config).text);
+        r->settings.id, describe_role(r->role), r->current_term,
+        describe_id(r->voted_for).text, r->commit_index,
+        describe_log(&r->log).text, describe_config(&r->config).text);
 }
 
 /* ---- Messages ------------------------------------------------------------ */
@@ -237,8 +239,8 @@ static struct phrase describe_snapshot(const struct raft_snapshot *snapshot)
 static struct phrase describe_start(const struct raft_start *start)
 {
     return phrase_of("It starts from a disk with currentTerm %" PRIu64
-                     ", %s, and log terms %s from index %" PRIu64,
-                     start->current_term,
+                     ", votedFor %s, %s, and log terms %s from index %" PRIu64,
+                     start->current_term, describe_id(start->voted_for).text,
                      describe_snapshot(start->snapshot).text,
                      terms_of(start->log.entries, start->log.count).text,
                      start->log.first_index);

@@ -10,6 +10,7 @@
 #include "tests/unit/core/core_report.h"
 
 /* Returns "follower", "candidate" or "leader". */
+struct phrase describe_id(raft_server_id id);
 const char *describe_role(enum raft_role role);
 /* Returns the name of the constant, such as "RAFT_EBUSY". */
 const char *describe_error(enum raft_error error);
