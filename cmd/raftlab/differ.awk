@@ -112,7 +112,7 @@ function parts_only_in(one, other, id,    parts, n, i, found)
             found = found (i > 1 ? "S" id : "") parts[i] "\n"
         }
     }
-    return found != "" ? found : "(the state of S" id " has no such line)\n"
+    return found
 }
 
 # The same, for the first server whose state differs after event `at`.
@@ -141,7 +141,10 @@ function print_side(head, one, other,    in_words, text, line, n, i)
     if (one == ours && is_cut_short()) {
         text = text "(stops during this event)\n"
     }
-    n = split(text == "" ? "(does not do that)\n" : text, line, "\n")
+    if (text == "") {
+        text = "(lacks what is shown " (one == ours ? "below" : "above") ")\n"
+    }
+    n = split(text, line, "\n")
     for (i = 1; i < n; i++) {
         wrap(i == 1 ? head : margin, margin "  ", line[i])
     }
@@ -166,7 +169,8 @@ function print_ending(    n, i, told)
 END {
     end_line()
     for (at = 1; at <= last[ours] && at <= last[right]; at++) {
-        if (differs_in("facts") || state_only_in(ours, right) != "") {
+        if (differs_in("facts") || state_only_in(ours, right) != "" ||
+            state_only_in(right, ours) != "") {
             print "\nThe first difference from the reference implementation is at event " at ", " name[at] ":"
             print_side("  yours       ", ours, right)
             print_side("  reference   ", right, ours)

@@ -34,7 +34,8 @@ record_run() {
     : >"$work/printed"
     [[ -n $story ]] || return 0
     [[ ! $class =~ liveness|memory ]] || fails_at_end=--fails-at-end
-    without_questions "$story" >"$work/run.raft"
+    # The commentary and the headings describe a correct Raft, so they may be false here.
+    sed -E 's/^ *(say|mark)( .*)?$//; s/^title +/&Scenario: /' "$story" >"$work/run.raft"
     play_for 5 "$work/draw-run" ${goes_on:+"$goes_on"} ${fails_at_end:+"$fails_at_end"} \
         "$work/run.raft" "$work" 2>&1 |
         tail -c 4000 | tr '\000-\010\013-\037\177' '[?*]' |
@@ -55,7 +56,7 @@ draw_reference() {
     line=$(play "$right" --check "$story" 2>&1 | sed -n "s|^$story:\([0-9]*\):.*|\1|p")
     {
         echo 'title The reference implementation'
-        sed "${line:+$line,\$d;}/^title /d" "$work/run.raft"
+        without_questions "$story" | sed "${line:+$line,\$d;}/^title /d"
     } >"$work/reference.raft"
     play "$right" --format svg "$work/reference.raft" || true
 }
@@ -79,8 +80,6 @@ print_note() {
         echo 'This run is too large to show, or the simulator did not survive it.'
     elif ! grep -qE '^ *[0-9]+  [a-z]' "$work/run.txt"; then
         echo 'A server fails as it starts, before the first event.'
-    elif grep -q '^say ' "$story"; then
-        echo "The scenario's commentary describes a correct Raft."
     fi
 }
 

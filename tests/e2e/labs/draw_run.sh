@@ -47,7 +47,7 @@ grade_with() { # sed-script pattern
     [[ $(tail -n 1 "$grade") =~ ^'Next step: '(run make story|fix the memory) ]] || fail "no next step: $(<"$grade")"
     has "$page" '<text class="title".*>Your Raft'
     has "$story" '^ *[0-9]+  [a-z]|fails as it starts'
-    lacks "$story" 'Predict:'
+    lacks "$story" 'Predict:|^==== '
     lacks "$page" 'Predict:'
 }
 
@@ -69,8 +69,32 @@ has "$grade" '^Main failure: the test '
 has "$story" '^In a cluster: tests/scenarios/'
 has "$page" '>[0-9]+ FAILS<|fails as it starts'
 has "$page" '<text class="title".*>The reference implementation'
-((number != 6)) || has "$grade" '^Main failure: .* of rule CL_4 '
-if ((number == 7)); then
+debugged=$(sed -n 's/^To debug the main failure: make step TEST=//p' "$grade")
+main_test=$(sed -n 's/^Main failure: the test "\([^"]*\)".*/\1/p' "$grade" | tr ' ' _)
+[[ $debugged == *"$main_test" ]] || fail "the command debugs '$debugged', not $main_test"
+
+# The reports show the values that decide a test, and the student's functions for its rule.
+if ((number == 2)); then
+    grade_with 's/r->applying_index > r->last_applied/true/' 'ALL_1|CM_1|three-indexes'
+    has "$grade" 'Seen: no entries are given to the state machine'
+    has "$grade" 'Your code for ALL_1: raft_hand_out_entries\(\)\.'
+    (($(grep -c 'Your code for' "$grade") == 1)) || fail "functions of other rules are named"
+elif ((number == 3)); then
+    grade_with 's/r->hard_state_seq <= seq/r->hard_state_seq < seq/' 'PS_[23]|single-server'
+    has "$grade" 'up to number 1 \(hard_state_seq is 1\)'
+    has "$grade" 'Your code for PS_2: raft_on_own_vote_durable\(\), raft_on_persisted'
+    has "$grade" 'Tests not counted, because their setup fails: 1'
+    has "$grade" 'has votes from a majority, but is not the leader'
+    grade_with '/r->saved_vote = start->voted_for/d' 'restart_restores|noop-without'
+    has "$grade" 'It starts from a disk with currentTerm 5, votedFor S3'
+    has "$grade" 'Seen: votedFor is null, not S3'
+    has "$grade" 'its disk has a different vote'
+elif ((number == 6)); then
+    has "$grade" '^Main failure: .* of rule CL_4 '
+    grade_with 's/LS_1, raft_has_lease(r)/LS_1, true/' 'lease_expires|lease-transfer'
+    has "$grade" '1 tick passes \(8 times\)'
+    has "$grade" 'raft_has_lease\(\) is false'
+elif ((number == 7)); then
     grade_with '/^void raft_adopt_term/,/^}/s/r->leader_id = RAFT_NO_SERVER;//' forget_its_leader
     has "$grade" 'Failed test: higher term makes a follower forget its leader'
 fi
@@ -95,6 +119,8 @@ lacks "$work/difference" 'S1>S2'
 compare 's/next S2:1/next S2:9/' ''
 has "$work/difference" '^  yours +S1 match .* next S2:9'
 lacks "$work/difference" term=
+compare '/ match S1/d' ''
+has "$work/difference" '^  yours +.lacks what is shown below'
 compare '/arrives .*request-vote/q' 1
 has "$work/difference" '^  yours +.stops during this event'
 lacks "$work/difference" request-vote
