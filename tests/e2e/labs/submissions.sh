@@ -62,8 +62,10 @@ for other in membership-1.c backup/membership.c raft/membership.c; do
 done
 hand_in membership.c=same 'copy/membership.c=same\r'
 takes same
-hand_in "${handout[@]}" a/raft/membership.c a/backup/membership.c membership.c
+hand_in "${handout[@]}" a/raft/membership.c a/backup/membership.c
 takes a/raft/membership.c
+hand_in "${handout[@]}" a/raft/membership.c final/membership.c
+refuses 'could be membership.c'
 hand_in "${handout[@]}" a/yours/membership.c
 takes a/yours/membership.c
 hand_in "${handout[@]}" "a/raft/membership.c=half of it is $stub" a/membership_final.c
