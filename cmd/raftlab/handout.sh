@@ -16,7 +16,7 @@ checksums() {
         printf '%s\n' Makefile lab.txt
         sed -n 's/^story //p' lab.txt
         if [ "$number" = 0 ]; then
-            printf '%s\n' tests/unit/figure2/*.[ch]
+            printf '%s\n' tests/unit/figure2/*.[ch] cmd/raftlab/watchdog.[ch]
         else
             find raft kv cmd/raftsim tests/core tests/unit/core tests/unit/kv \
                 \( -name '*.c' -o -name '*.txt' \) ! -name '.*'

@@ -9,9 +9,9 @@
  */
 #include <string.h>
 
+#include "cmd/raftlab/story/describe.h"
 #include "tests/unit/figure2/lockstep.h"
 #include "tests/unit/figure2/lockstep_harm.h"
-#include "tests/unit/figure2/story/describe.h"
 
 static struct server before; /* the current server, before its step */
 
