@@ -1,5 +1,5 @@
 # mutants_lib.sh - functions for reading mutants, shared by mutants.sh and
-# cmd/raftlab/bug.sh. A mutant is a file tests/mutants/mNN-name.mut with lines of the
+# cmd/raftlab/handout/bug.sh. A mutant is a file tests/mutants/mNN-name.mut with lines of the
 # form "field: text". docs/mutants.md describes the fields.
 # shellcheck shell=sh
 

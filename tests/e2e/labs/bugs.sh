@@ -1,5 +1,5 @@
 #!/bin/sh
-# bugs.sh - tests the bug hunt (cmd/raftlab/bug.sh), an exercise in which a student must
+# bugs.sh - tests the bug hunt (cmd/raftlab/handout/bug.sh), an exercise in which a student must
 # find a planted bug. For each bug number N, it plants the bug, checks that it is
 # reported, restores the correct file, and checks that the fix is accepted.
 #   bugs.sh N...
@@ -12,7 +12,7 @@ export B="${B:-build}/check-bugs"
 mkdir -p "$B"
 
 hunt() {
-    sh cmd/raftlab/bug.sh "$@" >"$B/output" 2>&1
+    sh cmd/raftlab/handout/bug.sh "$@" >"$B/output" 2>&1
 }
 
 fail() { # number message
@@ -51,7 +51,7 @@ done
 # Asking for a bug from section 9 of the paper, which has none, must fail even in a new
 # build directory.
 rm -rf "$B/new"
-! env B="$B/new" sh cmd/raftlab/bug.sh build '' 9 >"$B/output" 2>&1 ||
+! env B="$B/new" sh cmd/raftlab/handout/bug.sh build '' 9 >"$B/output" 2>&1 ||
     fail 9 "a section without bugs is accepted"
 sed -n 1p "$B/output" | grep -q '^There is no bug of section 9 ' ||
     fail 9 "the error does not name the section"

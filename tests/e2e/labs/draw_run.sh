@@ -104,7 +104,7 @@ fi
 # edited by the sed script.
 compare() { # sed-script stops
     sed "$1" "$work/right" >"$work/ours"
-    awk -v stops="$2" -f cmd/raftlab/rules.awk -f cmd/raftlab/differ.awk raft/rules.h \
+    awk -v stops="$2" -f cmd/raftlab/rules.awk -f cmd/raftlab/score/differ.awk raft/rules.h \
         "$work/ours" "$work/right" >"$work/difference"
 }
 printf '%s\n' 'servers 3' 'timeout S1' run >"$work/election.raft"
@@ -153,7 +153,7 @@ locates_crash 'Fix the memory error below first'
 points=$(sed -n 's/^\([0-9]*\) of [0-9]* points$/\1/p' "$grade")
 
 # The lab works if the build with AddressSanitizer fails. A missing page is drawn again.
-rm -rf "$lab/cmd/raftlab/print_stack.h" "$lab/build/lab/asan" "$lab"/build/story.*
+rm -rf "$lab/cmd/raftlab/score/print_stack.h" "$lab/build/lab/asan" "$lab"/build/story.*
 make_in_lab story >"$story"
 has "$story" 'tests/scenarios/fig8.*, line [0-9]+: '
 lacks "$story" 'the memory error happens here'

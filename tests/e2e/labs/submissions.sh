@@ -3,8 +3,8 @@
 # when it refuses to choose. Nothing is compiled: each file holds only its own path.
 # shellcheck source-path=SCRIPTDIR source=../lib/e2e.bash
 . "$(dirname "$0")/../lib/e2e.bash"
-# shellcheck source=../../../cmd/raftlab/submission.bash
-. cmd/raftlab/submission.bash
+# shellcheck source=../../../cmd/raftlab/class/submission.bash
+. cmd/raftlab/class/submission.bash
 
 work=$(cd "$work" && pwd) # take_files changes the directory
 number=5 project=$PWD lab=$work/lab ours='' student=$work/student

@@ -6,5 +6,5 @@
 set -eu
 
 awk -v given='raft_on_own_vote_durable()' -v rules=/dev/null -f cmd/raftlab/rules.awk \
-    -f cmd/raftlab/blank.awk raft/rules.h raft/election.c |
+    -f cmd/raftlab/handout/blank.awk raft/rules.h raft/election.c |
     sed 's/^static \(void win_with_majority\)/\1/' >"$1/raft/election.c"

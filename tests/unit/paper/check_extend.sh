@@ -33,7 +33,7 @@ solve() { # script
 
 rm -rf "$work"
 sh cmd/raftlab/lab.sh 0 "$lab" >/dev/null
-(. cmd/raftlab/tree.sh && copy_tree "$work/copy") # as for the other labs and the bug hunt
+(. cmd/raftlab/handout/tree.sh && copy_tree "$work/copy") # as for the other labs and the bug hunt
 ! grep -rlE 'believes_leader_exists|apply_once\(' "$work" || fail "these files give away raft/paper/"
 grep -q '^## Section 8' "$lab/docs/extend.md" || fail "the lab lacks its instructions"
 find "$lab" -type f -exec chmod a-x {} +

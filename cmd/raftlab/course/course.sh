@@ -13,7 +13,7 @@ export LC_ALL=C
 # shellcheck source=tests/check/mutants_lib.sh
 . tests/check/mutants_lib.sh
 
-lists=$(awk -f cmd/raftlab/functions.awk docs/labs.md)
+lists=$(awk -f cmd/raftlab/handout/functions.awk docs/labs.md)
 
 escape() { sed 's/&/\&amp;/g; s/</\&lt;/g; s/>/\&gt;/g'; }
 
@@ -69,7 +69,7 @@ weeks | while IFS='|' read -r _ week sections _ play lab bugs _; do
     echo "</ul><h3>Exam</h3>"
     for story in $stories; do
         "$B/raftsim" "tests/scenarios/$story.raft" >"$B/course.txt"
-        escape <"$B/course.txt" | awk -f cmd/raftlab/exam.awk
+        escape <"$B/course.txt" | awk -f cmd/raftlab/course/exam.awk
     done
     # A lab can last several weeks of the course. Print its solution only once, under
     # its last week.
