@@ -59,7 +59,8 @@ static bool has_state(const cJSON *stats, const char *state)
 }
 
 /* A new leader rejects membership changes until it has committed an entry of
- * its own term. Its log ends with one from the moment that it leads. */
+ * its own term. Its log ends with one from the moment that it leads. If the
+ * server at `address` never leads, this returns at the deadline. */
 static void await_first_commit(const char *address)
 {
     const uint64_t deadline_ns =
@@ -85,7 +86,8 @@ static void await_first_commit(const char *address)
 
 /* An advertised address can lead elsewhere, as when raftctl uses a tunnel.
  * Returns true if it leads to the successor, or to another follower of this
- * cluster that can forward requests. No other knows the successor's "match". */
+ * cluster that can forward requests. A follower that cannot would report no
+ * "match" for the successor. */
 static bool is_address_usable(const struct ctl *c,
                               const struct successor *successor)
 {
