@@ -178,11 +178,23 @@ set_members() { # servers
     [[ $status == 200 ]]
 }
 
-# Removes the leader from the cluster, and adds it again.
+# Succeeds if the witnesses on disk of the two servers that stay members have this flag
+# for "the other voters form a majority".
+witnesses_say() { # 0 or 1
+    local i
+    for i in "$follower" "$third"; do
+        [[ $(od -An -j 112 -N 1 -tu1 "${directory[i]}/witness") == *$1* ]] || return 1
+    done
+}
+
+# Removes the leader from the cluster, and adds it again. It waits for the witnesses,
+# because the next fault may damage a log, which one of two members rightly refuses to heal.
 change_members() {
     wait_until 20 set_members "$follower" "$third" ||
         fail "node $leader cannot be removed: $body"
+    wait_until 20 witnesses_say 0 || fail "the witnesses do not record the removal"
     wait_until 20 set_members 1 2 3 || fail "node $leader cannot be added again: $body"
+    wait_until 20 witnesses_say 1 || fail "the witnesses do not record the addition"
 }
 
 # Injects random faults through PUT /lab, as the web UI does.
