@@ -179,7 +179,7 @@ set_members() { # servers
 }
 
 # Succeeds if the witnesses on disk of the two servers that stay members have this flag
-# for "the other voters form a majority".
+# for "the other voters form a majority" (CAN_REFILL_AT in raft/storage/witness.c).
 witnesses_say() { # 0 or 1
     local i
     for i in "$follower" "$third"; do
@@ -188,7 +188,7 @@ witnesses_say() { # 0 or 1
 }
 
 # Removes the leader from the cluster, and adds it again. It waits for the witnesses,
-# because the next fault may damage a log, which one of two members rightly refuses to heal.
+# because the next fault may damage a log, and a cluster of two cannot heal that.
 change_members() {
     wait_until 20 set_members "$follower" "$third" ||
         fail "node $leader cannot be removed: $body"
