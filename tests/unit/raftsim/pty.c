@@ -253,9 +253,13 @@ int pty_wait_exit(struct pty *pty)
         if ((poll_fds[0].revents & POLLIN) != 0) {
             (void)read_some(pty);
         }
-    } while ((poll_fds[0].revents & POLLIN) != 0 ||
-             (poll_fds[1].revents & POLLHUP) == 0);
+    } while ((poll_fds[1].revents & POLLHUP) == 0);
     assert_int_equal(waitpid(pty->child, &status, 0), pty->child);
+    /* poll() checks one descriptor after the other, so the child may have
+     * written its last bytes after the terminal was found empty. */
+    while (poll(&poll_fds[0], 1, 0) == 1) {
+        read_more(pty);
+    }
     return status;
 }
 
