@@ -129,7 +129,8 @@ struct kv_command {
 size_t kv_command_size(const struct kv_command *command);
 
 /* Encodes the command into `bytes`, which must hold kv_command_size() bytes.
- * Uses the oldest format version that can express the command. */
+ * Uses the oldest format version that can express the command. Does not check
+ * that the command is valid; kv_command_open() does. */
 void kv_command_encode(const struct kv_command *command, uint8_t *bytes);
 
 /* Returns the log entry type for an encoded command. Each format version has

@@ -289,6 +289,8 @@ ERROR(OUT_OF_MEMORY, "out_of_memory", 503, NOT_EXECUTED, NULL, "out of memory")
 ERROR(NO_RANDOMNESS, "failed", 500, NOT_EXECUTED,
       "no random bits",
       "cannot {}, because the system's random number source failed")
+ERROR(INVALID_COMMAND, "failed", 500, NOT_EXECUTED, NULL,
+      "this route's handler built an invalid command: {}. Nothing was done")
 /* An error that is relayed from a leader whose release sends no codes. */
 ERROR(FROM_OLDER_LEADER, "unspecified", 503, NOT_EXECUTED, NULL, "{}")
 

@@ -134,6 +134,20 @@ static enum leader_need need_of(const struct kv_command *command)
                : NEED_LOG_INDEX;
 }
 
+/* Responds to a write whose encoded `command` kv_command_open() rejects. */
+static int reject_command(struct http_request *request,
+                          const struct kv_command *write,
+                          const uint8_t *command)
+{
+    return respond_error_with(
+        request, ERR_INVALID_COMMAND,
+        command[0] >= KV_TXN_VERSION && write->ticket == 0
+            ? "an operation is allowed only in a transaction, but the command "
+              "has no ticket (see kv/txn.h)"
+            : "an operation's key or another field does not suit its type, or "
+              "the operations cannot share a command (see kv/command.h)");
+}
+
 /* Encodes a command, submits it as one log entry, and waits for the result. */
 static int encode_and_submit(struct http_request *request,
                              const struct kv_command *write,
@@ -147,9 +161,15 @@ static int encode_and_submit(struct http_request *request,
     }
     const struct request_params params = {
         .type = REQUEST_WRITE, .command = command, .command_bytes = bytes};
+    struct kv_command_reader reader;
 
     kv_command_encode(write, command);
-    const int status = submit_and_wait(request, need_of(write), params, result);
+    /* Every server would skip an invalid command after it is committed, and
+     * the client would be told that it succeeded. */
+    const int status =
+        kv_command_open(&reader, command, bytes)
+            ? submit_and_wait(request, need_of(write), params, result)
+            : reject_command(request, write, command);
 
     free(command);
     return status;

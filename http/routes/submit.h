@@ -23,7 +23,10 @@ int submit_and_wait(struct http_request *request, enum leader_need need,
  * applied, and stores its log index in *index. If the client retries with the
  * same Idempotency-Key header, the write is not applied twice. On a follower,
  * the write is passed to the leader, or the client is redirected there; see
- * http/forwarding/leader_route.h. */
+ * http/forwarding/leader_route.h.
+ *
+ * Operations that break a rule of kv/command.h get an error response, and do
+ * not reach the log. */
 int submit_write(struct http_request *request,
                  const struct kv_operation *operations, size_t count,
                  uint64_t *index);
@@ -35,8 +38,9 @@ int submit_conditional_write(struct http_request *request,
                              struct kv_outcome *outcome);
 
 /* Like submit_conditional_write(), but takes a complete command, which may have
- * several operations. To detect retries, it copies the session and sequence
- * number from the Idempotency-Key header into the command. */
+ * several operations, or be a transaction (kv/txn.h). To detect retries, it
+ * copies the session and sequence number from the Idempotency-Key header into
+ * the command. */
 int submit_command(struct http_request *request, struct kv_command command,
                    struct kv_outcome *outcome);
 
