@@ -42,8 +42,11 @@ ERROR(INVALID_LENGTH, "malformed_request", 400, NOT_EXECUTED, NULL,
       "Content-Length must be a number")
 ERROR(INVALID_ENCODING, "malformed_request", 400, NOT_EXECUTED, NULL,
       "Transfer-Encoding must be chunked")
-ERROR(TRUNCATED_BODY, "malformed_request", 400, NOT_EXECUTED, NULL,
-      "the body is shorter than Content-Length, or its chunks are malformed")
+ERROR(TRUNCATED_BODY, "malformed_request", 400, NOT_EXECUTED,
+      "the body is shorter than Content-Length, or its chunks are malformed",
+      "send the whole body, without chunk extensions (as in 4;name=value). "
+      "They are valid HTTP, but some versions of civetweb, this server's HTTP "
+      "library, cannot read them")
 ERROR(INCOMPLETE_HEADERS, "malformed_request", 431, NOT_EXECUTED,
       "the request head does not end, within 16 KiB or in time, or holds "
       "control characters (a tab is one)",
@@ -152,7 +155,7 @@ ERROR(CROSS_ORIGIN, "cross_origin", 403, NOT_EXECUTED,
 ERROR(NO_ORIGIN, "cross_origin", 403, NOT_EXECUTED,
       "this browser does not say whose page asks",
       "the request has no Origin header, so it could be cross-site request "
-      "forgery; send it with curl")
+      "forgery; send it with curl, or as a POST")
 
 /* ---- Routes and features that do not exist ------------------------------- */
 

@@ -249,8 +249,15 @@ static bool is_same_origin(const struct seen *seen)
  * loopback addresses. */
 static bool is_browser_without_origin(const struct http_request *request)
 {
+    const char *method = request->info->request_method;
     const char *agent = mg_get_header(request->connection, "User-Agent");
 
+    /* Browsers send Origin with these methods, so its absence indicates another
+     * client, such as PowerShell, whose User-Agent looks like a browser's. */
+    if (strcmp(method, "POST") == 0 || strcmp(method, "PUT") == 0 ||
+        strcmp(method, "DELETE") == 0) {
+        return false;
+    }
     /* Every browser's User-Agent starts with "Mozilla/". */
     return agent != NULL && strncasecmp(agent, WORD("Mozilla/")) == 0 &&
            mg_get_header(request->connection, "Origin") == NULL &&

@@ -207,3 +207,45 @@ HTTP_TEST_AS(browser_request_of_unknown_origin_cannot_change_the_membership, f,
 
     HTTP_RAW_REQUESTS(f, requests);
 }
+
+#define POWERSHELL \
+    "User-Agent: Mozilla/5.0 (Windows NT 10.0) PowerShell/7.4\r\n"
+
+/* Returns the status of a request to add a server. */
+static int join_with(struct http_fixture *f, const char *method,
+                     const char *headers)
+{
+    http_client_extra_header = headers;
+    const int status = http_client_status(
+        f->port, method, "/join?id=node3&addr=127.0.0.1:10003", NULL);
+
+    http_client_extra_header = NULL;
+    return status;
+}
+
+HTTP_TEST(browser_like_user_agent_is_ignored_only_for_post_put_and_delete, f)
+{
+    static const char *const exempt[] = {"POST", "PUT", "DELETE"};
+    static const char *const others[] = {"GET", "HEAD", "PATCH", "OPTIONS"};
+    static const struct request_result done = {.outcome = REQUEST_DONE};
+
+    http_fixture_script(f, &done, NULL);
+    for (size_t i = 0; i < T_COUNT(others); i++) {
+        assert_int_equal(join_with(f, others[i], POWERSHELL), 403);
+    }
+    for (size_t i = 0; i < T_COUNT(exempt); i++) {
+        assert_int_equal(
+            join_with(f, exempt[i], POWERSHELL "Origin: http://a.example\r\n"),
+            403);
+        assert_int_equal(join_with(f, exempt[i],
+                                   POWERSHELL "Sec-Fetch-Site: cross-site\r\n"),
+                         403);
+    }
+    t_u64_eq(f->request_count, 0);
+    for (size_t i = 0; i < T_COUNT(exempt); i++) {
+        assert_int_equal(join_with(f, exempt[i], POWERSHELL), 200);
+    }
+    /* HEAD needs the check, because it executes the request too. */
+    assert_int_equal(join_with(f, "HEAD", NULL), 200);
+    t_u64_eq(f->request_count, 4);
+}

@@ -66,6 +66,27 @@ HTTP_TEST_AS(body_is_rejected_if_its_length_is_missing_invalid_or_ambiguous, f,
     t_u64_eq(f->index, 6);
 }
 
+/* Only newer versions of civetweb can read a chunk extension. */
+HTTP_TEST_AS(chunk_extension_is_accepted_or_named_in_the_error, f, setup)
+{
+    static const char request[] =
+        "POST /key HTTP/1.1\r\nHost: localhost\r\n"
+        "Transfer-Encoding: chunked\r\n\r\n17;a=b\r\n" BODY "\r\n0\r\n\r\n";
+    const int fd = http_client_connect(f->port);
+
+    assert_true(http_client_send(fd, request, strlen(request)));
+    struct http_client_response reply =
+        http_client_receive(fd, true, HTTP_TEST_TIMEOUT_MS);
+
+    if (reply.status != 200) {
+        assert_http_error(&reply, ERR_TRUNCATED_BODY);
+        assert_non_null(strstr((const char *)reply.body, "chunk extensions"));
+    }
+    t_u64_eq(f->index, reply.status == 200);
+    http_client_response_free(&reply);
+    (void)close(fd);
+}
+
 /* A proxy that parses such headers differently would disagree about where the
  * body ends. */
 HTTP_TEST_AS(ambiguous_header_syntax_is_rejected, f, setup)
