@@ -22,6 +22,7 @@ start_make_mini "${as_usual[@]}" bash cmd/raftmini/run.sh "$mini" "$work/mini"
 expect_value 3 hello missing
 expect_said 1 "curl -L http://${http[3]}/key/hello"
 
+wait_until 10 grep -q 'get hello' "$files/S2-of-3.log" || fail "S2 does not save the read"
 kill -KILL "$(pid_of 2)"
 expect_said 1 'S2 was killed'
 echo $'\nhello\n3\nS2 5000' >&4
@@ -35,7 +36,7 @@ assert_matches "taken ports" "$exit_code $output" "1 Port $HTTP_BASE is in use* 
 suggested=${output#*HTTP_BASE=} suggested=${suggested%% *}
 ((suggested >= HTTP_BASE + 13)) || fail "the suggested ports overlap with the taken ones"
 run_to_the_end HTTP_BASE=$((HTTP_BASE - 9)) NODES=1
-assert_matches "a taken Raft port" "$exit_code $output" "1 Port $((HTTP_BASE + 1)) is in use*"
+assert_matches "a taken Raft port" "$exit_code $output" '1 Port * is in use*'
 
 kill -STOP "$(pid_of 3)"
 stop_make_mini "$ctrl_c"

@@ -50,7 +50,7 @@ expect_said 1 'still knows no leader.*make grade'
 stop_make_mini HUP
 
 read_causes() { # hint
-    curl -s -m 1 -L "http://${http[1]}/key/a" >/dev/null || true
+    curl -s -m 1 -L "http://${http[1]}/key/a" >>"${log[1]}" || true
     has_said 1 "$1.*make grade"
 }
 expect_hint() { # statement, hint
@@ -59,6 +59,7 @@ expect_hint() { # statement, hint
     wait_until 20 read_causes "$2" || fail "no hint for: $1"
     stop_make_mini HUP
 }
+expect_hint 'return false;' 'figure2.c refuses'
 expect_hint 's->log[command + MAX_LOG].term = 1;' 'has crashed'
 expect_hint 'while (s->role == LEADER) { persist(s); }' 'endless loop'
 
