@@ -44,9 +44,8 @@ ERROR(INVALID_ENCODING, "malformed_request", 400, NOT_EXECUTED, NULL,
       "Transfer-Encoding must be chunked")
 ERROR(TRUNCATED_BODY, "malformed_request", 400, NOT_EXECUTED,
       "the body is shorter than Content-Length, or its chunks are malformed",
-      "send the whole body, without chunk extensions (as in 4;name=value). "
-      "They are valid HTTP, but some versions of civetweb, this server's HTTP "
-      "library, cannot read them")
+      "chunk extensions (as in 4;name=value) also cause this. They are valid, "
+      "but some versions of the HTTP library civetweb cannot read them")
 ERROR(INCOMPLETE_HEADERS, "malformed_request", 431, NOT_EXECUTED,
       "the request head does not end, within 16 KiB or in time, or holds "
       "control characters (a tab is one)",
