@@ -2,6 +2,8 @@
  *
  * tls_context.c - checks the certificates and the key, and chooses the TLS
  * settings. */
+#define OPENSSL_API_COMPAT 30000 /* OpenSSL 4 deprecates the date checks */
+
 #include "http/https/tls_context.h"
 
 #include <openssl/err.h>

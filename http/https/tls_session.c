@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT
  *
  * tls_session.c - runs TLS over one non-blocking socket, with OpenSSL 3. */
+#define OPENSSL_API_COMPAT 30000 /* OpenSSL 4 deprecates SSL_set1_host() */
+
 #include "http/https/tls_session.h"
 
 #include <openssl/err.h>

@@ -88,10 +88,17 @@ static void add_extension(X509 *x509, int id, const char *value)
     X509_EXTENSION_free(extension);
 }
 
-static void set_name(X509_NAME *subject, const char *name)
+/* `set` is the function that sets a certificate's subject or issuer. */
+static void set_name(X509 *x509, int (*set)(X509 *, const X509_NAME *),
+                     const char *common_name)
 {
-    assert_true(X509_NAME_add_entry_by_txt(
-        subject, "CN", MBSTRING_ASC, (const unsigned char *)name, -1, -1, 0));
+    X509_NAME *name = X509_NAME_new();
+
+    assert_true(X509_NAME_add_entry_by_txt(name, "CN", MBSTRING_ASC,
+                                           (const unsigned char *)common_name,
+                                           -1, -1, 0));
+    assert_true(set(x509, name));
+    X509_NAME_free(name);
 }
 
 static void set_time(ASN1_TIME *field, int64_t seconds, long default_offset_s)
@@ -105,7 +112,7 @@ static void sign(X509 *x509, const char *issuer)
     FILE *file = open_file(path_of(issuer, "key"), "r");
     EVP_PKEY *key = PEM_read_PrivateKey(file, NULL, NULL, NULL);
 
-    set_name(X509_get_issuer_name(x509), issuer);
+    set_name(x509, X509_set_issuer_name, issuer);
     assert_true(X509_sign(x509, key, EVP_sha256()) > 0);
     EVP_PKEY_free(key);
     assert_int_equal(fclose(file), 0);
@@ -121,7 +128,7 @@ void pki_issue(const char *name, const struct pki_certificate *certificate)
     assert_int_equal(fclose(file), 0);
     assert_true(X509_set_version(x509, X509_VERSION_3));
     assert_true(X509_set_pubkey(x509, key));
-    set_name(X509_get_subject_name(x509), name);
+    set_name(x509, X509_set_subject_name, name);
     set_time(X509_getm_notBefore(x509), certificate->not_before_s, -3600);
     set_time(X509_getm_notAfter(x509), certificate->not_after_s, 24 * 3600);
     if (certificate->names == NULL) {
