@@ -176,7 +176,7 @@ TEST(client_verifies_the_servers_name_and_authority)
         {"server", "127.0.0.2", "IP address mismatch"},
         {"server", "elsewhere", "hostname mismatch"},
         {"six", "six", "hostname mismatch"}, /* the common name is ignored */
-        {"stranger", "localhost", "unable to get local issuer"}};
+        {"stranger", "localhost", "local issuer"}};
 
     pki_issue("six", &(struct pki_certificate){
                          .issuer = "ca", .names = "IP:::1,DNS:*.kv.example"});
