@@ -28,7 +28,7 @@ processor_time() { # seconds group
 }
 
 # Like limit, but the first argument chooses how time is measured.
-limit_by() { # clock_time|processor_time seconds command...
+limit_by() { # a function such as processor_time, seconds, command...
     local wait_for=$1 seconds=$2 job guard status=0
     shift 2
     set -m # gives each job its own process group
