@@ -8,11 +8,14 @@
 #                                    BUILD if possible, and otherwise TMPDIR
 #   data_dir.sh place BUILD/NAME     if necessary, makes a new cluster's directory refer to
 #                                    one with a random name in the user's home
-#   data_dir.sh clean BUILD          deletes the directories to which BUILD refers that way
+#   data_dir.sh clean BUILD          stops the clusters in BUILD, and deletes the directories
+#                                    to which only BUILD refers that way
 #
 # The reference is a symbolic link or, failing that, a path in the file BUILD/NAME/location.
-# Either follows BUILD/NAME when the user renames it. In the other direction, the file
-# `build-directory` beside the data holds the path of BUILD.
+# Either follows BUILD/NAME when the user renames it. A copy of the clone has the same
+# references, so each start records beside the data who uses it: `build-directory` lists the
+# paths of the build directories, and `build-inode` identifies the last one, in case a copy
+# takes its name.
 set -eu
 unset CDPATH
 
@@ -45,12 +48,37 @@ scratch() { # build directory
 # Prints the directory to which a cluster's directory refers, or fails if there is none.
 target_of() { readlink "$1" || cat "$1/location"; } 2>/dev/null
 
+# Succeeds if a directory is one that place() makes.
+is_placed() { [ "${1%/raft-cluster.????????}" != "$1" ] && [ "${1%/*}" = "$state" ]; }
+
+refers_to() { # build directory, data directory
+    for reference in "$1"/*; do
+        [ "$(target_of "$reference")" != "$2" ] || return 0
+    done
+    return 1
+}
+
+# shellcheck disable=SC2012 # the options of stat differ between systems
+inode_of() { ls -di "$1/." | awk '{ print $1; exit }'; }
+
+# Adds a build directory to the data's users, and drops those that no longer refer to it.
+record_user() { # build directory, data directory
+    own=$(cd "$1" && pwd -P)
+    touch "$2/build-directory"
+    others=$(while IFS= read -r other; do
+        [ "$other" = "$own" ] || ! refers_to "$other" "$2" || printf '%s\n' "$other"
+    done <"$2/build-directory")
+    printf '%s\n' ${others:+"$others"} "$own" >"$2/build-directory"
+    inode_of "$1" >"$2/build-inode"
+}
+
 place() { # a cluster's directory
     build=${1%/*}
     if outside=$(target_of "$1"); then
         (cd "$build" && [ -d "$outside" ]) ||
             fail "the data of $1 belongs in $outside, which is missing;" \
                 "restore it, or start over with: rm -r $1"
+        ! is_placed "$outside" || record_user "$build" "$outside"
         return
     fi
     for file in "$1"/node?/*; do
@@ -63,7 +91,7 @@ place() { # a cluster's directory
             "choose a CLUSTER_DIR on a file system where chmod works"
     fi
     outside=$(mktemp -d "$state/raft-cluster.XXXXXXXX")
-    (cd "$build" && pwd -P) >"$outside/build-directory"
+    record_user "$build" "$outside"
     if [ -e "$1" ] || ! ln -s "$outside" "$1" 2>/dev/null; then
         mkdir -p "$1"
         printf '%s\n' "$outside" >"$1/location"
@@ -71,23 +99,36 @@ place() { # a cluster's directory
     printf '%s\n' "This file system ignores chmod, so the data of $1 is kept in $outside"
 }
 
+# Fails if a server is left that may use the cluster's directory.
+stop() { # a cluster's directory
+    CLUSTER_DIR=$1 bash "${0%data_dir.sh}../raftd/cluster.sh" down >/dev/null </dev/null
+}
+
 clean() { # build directory
     build=$(cd "$1" 2>/dev/null && pwd -P) || return 0
-    for cluster in "$build"/*/; do
+    find "$1/" -name 'node[1-9].pid' 2>/dev/null | sed 's,/[^/]*$,,' | sort -u |
+        while IFS= read -r cluster; do
+            printf '%s\n' "Stopping this clone's servers in $cluster"
+            stop "$cluster" || true
+        done
+    for cluster in "$1"/*/; do
         outside=$(target_of "${cluster%/}") || continue
         case $outside in /*/raft-cluster.????????) ;; *) continue ;; esac # the user's own
-        owner=$(cat "$outside/build-directory" 2>/dev/null) || continue
-        # A copy of a clone has the original's references, but must not delete its data.
-        if [ "$owner" = "$build" ]; then
+        [ -d "$outside" ] || continue
+        inode=$(inode_of "$build")
+        if stop "${cluster%/}" && is_placed "$outside" &&
+            [ "$(cat "$outside/build-directory" 2>/dev/null)" = "$build" ] &&
+            [ "$(cat "$outside/build-inode" 2>/dev/null || echo "$inode")" = "$inode" ]; then
             printf 'rm -rf %s\n' "$outside"
             rm -rf "$outside"
         else
-            printf '%s\n' "Kept $outside, which was created for $owner."
+            printf '%s\n' "Kept $outside, because another clone may use it."
         fi
     done
     # The user may have moved a reference out of the build directory to save the data.
     for outside in "$state"/raft-cluster.*; do
         [ "$(cat "$outside/build-directory" 2>/dev/null)" != "$build" ] ||
+            refers_to "$build" "$outside" ||
             printf '%s\n' "Kept $outside, the data of a cluster that is no longer in $1/."
     done
 }

@@ -57,7 +57,7 @@ cp "$work/ann/node1/identity" "$work/copy/node1"
 refusal="1:cluster: port $first of node1 is in use*stop that server first"
 expect "$refusal" copy up
 expect "$refusal" copy up "$second"
-expect "$refusal" ann/ up "$second" # another spelling of the directory
+expect '1:*node1 is already running*' ann/ up "$second" # another spelling of the directory
 
 # ---- The status shows a server without a pid file only if it is one's own ------
 mv "$work/ann/node1.pid" "$work/hidden.pid"
