@@ -96,7 +96,8 @@ static void print_table(void)
 {
     printf("Time from the leader's crash until a new leader, in simulated ms."
            "\nA request takes %g ms and a reply %g ms, give or take half.\n\n",
-           (double)REQUEST_DELAY / MS, (double)REPLY_DELAY / MS);
+           (double)REQUEST_DELAY / (double)MS,
+           (double)REPLY_DELAY / (double)MS);
     puts("timeout  trials   median     mean  longest   the paper");
     for (int row = 0; row < ROWS; row++) {
         print_row(&results[row], rows[row].paper);

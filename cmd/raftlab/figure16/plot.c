@@ -10,7 +10,7 @@
 #include "cmd/raftlab/figure16/trial.h"
 
 /* The size of the area inside a graph's axes, in pixels. */
-enum { WIDTH = 560, HEIGHT = 220 };
+static const int WIDTH = 560, HEIGHT = 220;
 
 struct graph {
     const char *title;
@@ -89,7 +89,7 @@ static void draw_series(FILE *svg, const struct graph *graph,
     for (int i = 0;
          i < series->trials && series->downtime[i] < graph->max_ms * MS; i++) {
         fprintf(svg, "H%.1fV%.1f",
-                x_of(graph, (double)series->downtime[i] / MS),
+                x_of(graph, (double)series->downtime[i] / (double)MS),
                 HEIGHT - HEIGHT * (i + 1.0) / series->trials);
     }
     fprintf(svg,

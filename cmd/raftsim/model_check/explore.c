@@ -34,7 +34,7 @@ static void print_progress(const struct explore_search *search)
     if (seconds_now() < progress_next) {
         return;
     }
-    progress_next = seconds_now() + PROGRESS_SECONDS;
+    progress_next = seconds_now() + (double)PROGRESS_SECONDS;
     fprintf(progress_to,
             "%s: depth %u, %zu states, %llu transitions, %zu MiB\n",
             search->model->name, search->depth, search->state_count,
@@ -64,7 +64,7 @@ static int check_model(const struct explore_model *model, const char *directory,
     int code = RAFTSIM_OK;
 
     progress_to = err;
-    progress_next = begun + PROGRESS_SECONDS;
+    progress_next = begun + (double)PROGRESS_SECONDS;
     search_run(search, print_progress);
     print_statistics(search, seconds_now() - begun, out);
     if (search->violation[0] != '\0') {

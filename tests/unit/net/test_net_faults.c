@@ -4,6 +4,7 @@
  * socket call. The program overrides connect(), send(), recv(), accept() and
  * getsockopt() to inject one failure at a time.
  */
+#undef _FORTIFY_SOURCE /* it defines its own recv() */
 #include "tests/t.h"
 
 #include <errno.h>

@@ -3,6 +3,7 @@
  * test_storage_read_retry.c - tests real files whose reads fail with EIO. It
  * replaces the C library's pread().
  */
+#undef _FORTIFY_SOURCE /* it defines its own pread() */
 #include <errno.h>
 #include <unistd.h>
 
