@@ -130,7 +130,8 @@ expect_raftctl 0:abc get 'k\u0000'
 
 expect_raftctl 0: put w/a $'1\ndelete\tw/b\r\e[2J\xc2\x9b\x9b'
 expect_raftctl 0: put w/b $'"é"\t\\n\n'
-expect_raftctl 0: put $'w/c\nput\t\xc2\x9b' ''
+# Newer versions of civetweb reject a line break in a URL, so this key goes in a body.
+expect_raftctl 0: put --json - <<<'[{"key":"w/c\nput\t\u009b","value":""}]'
 run_raftctl list w/
 assert_equal "one line for each key" "$output" $'0:w/a\nw/b\nw/c\\nput\\t\\xc2\\x9b'
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MIT
  *
- * test_http_binary_values.c - tests values that contain zero bytes, and very
- * long lists. The text tests in tests/text/http/ cannot express these.
+ * test_http_binary_values.c - tests values that contain zero bytes, line breaks
+ * in URLs, and very long lists. The text tests in tests/text/http/ cannot
+ * express these.
  */
 #include <string.h>
 #include <sys/socket.h>
@@ -13,6 +14,22 @@
 #include "tests/t.h"
 #include "tests/unit/http/http_pair.h"
 #include "tests/unit/kv/kv_fixture.h"
+
+/* civetweb rejects these escapes in its versions after 1.16. */
+HTTP_TEST(key_with_a_line_break_is_found_or_its_url_is_rejected, f)
+{
+    http_fixture_put(f, "a\n\r", "v", 1, KV_TEXT);
+    struct http_client_response reply =
+        http_client_request(f->port, "GET", "/key/a%0A%0d", NULL);
+
+    if (reply.status == 400) {
+        assert_http_error(&reply, ERR_MALFORMED_REQUEST);
+    } else {
+        assert_int_equal(reply.status, 200);
+        assert_string_equal((char *)reply.body, "{\"a\\n\\r\":\"v\"}");
+    }
+    http_client_response_free(&reply);
+}
 
 HTTP_TEST(value_with_a_zero_byte_can_be_read_raw_but_not_as_json, f)
 {
