@@ -82,6 +82,23 @@ void http_assert_request_fails(const struct http_fixture *f,
     http_client_response_free(&reply);
 }
 
+void http_fixture_await_error(const struct http_fixture *f, const char *method,
+                              const char *target, const char *body, int status,
+                              enum http_error error)
+{
+    struct http_client_response reply =
+        http_client_request(f->port, method, target, body);
+
+    for (int tries = 1; !http_response_is_error(&reply, error) && tries < 20;
+         tries++) {
+        http_client_response_free(&reply);
+        reply = http_client_request(f->port, method, target, body);
+    }
+    assert_http_error(&reply, error);
+    assert_int_equal(reply.status, status);
+    http_client_response_free(&reply);
+}
+
 void http_fixture_run(struct http_fixture *f,
                       const struct http_exchange *exchanges, size_t count)
 {

@@ -11,6 +11,8 @@
 #include "tests/unit/net/frame_layout.h"
 #include "tests/unit/net/net_switch_fixture.h"
 
+DEFINE_CLOCK_THAT_SKIPS_PAUSES(net_clock_ns)
+
 /* The peer refuses from within its callback (how == 0), by having no callback
  * (1), or after its callback has returned (2). */
 TEST_AROUND(server_stops_asking_a_peer_that_refused_to_change_clusters,

@@ -9,6 +9,8 @@
 
 #include "tests/unit/net/net_switch_fixture.h"
 
+DEFINE_CLOCK_THAT_SKIPS_PAUSES(net_clock_ns)
+
 /* Fails the test unless server 1 connects within this many polls. Unlike a time
  * limit, that holds on a busy machine. An idle poll takes at least 1 ms. */
 static void assert_dialed_within(int polls)

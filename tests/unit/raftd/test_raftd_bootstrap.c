@@ -12,6 +12,8 @@
 #include "cmd/raftd/raftd.h"
 #include "tests/unit/net/net_fixture.h"
 
+DEFINE_CLOCK_THAT_SKIPS_PAUSES(net_clock_ns)
+
 enum { SELF = 1, OTHER = 2, CLUSTER = 77 };
 
 static struct server server;

@@ -14,6 +14,8 @@
 #include "tests/unit/net/net_fixture.h"
 #include "tests/unit/storage/storage_temp_dir.h"
 
+DEFINE_CLOCK_THAT_SKIPS_PAUSES(net_clock_ns)
+
 enum { CLUSTER = 77, OTHER = 2, OLD = 3, ABSENT = 4 };
 
 static struct server_options options;
