@@ -3,6 +3,7 @@
 #
 # debian13.sh - runs the unit tests and the grader of lab 1 with the toolchains that
 # students have: gcc 14 and cmocka 1.1.7 from Debian 13, then cmocka 2 from Debian 14.
+# The unit tests are compiled with Ubuntu's default flags.
 # Needs root. The chroot stays in $B/debian13, and the next run reuses what it built.
 #   debian13.sh           creates the chroot, copies the tree into it, and calls:
 #   debian13.sh inside    which runs the checks in that copy
@@ -85,13 +86,16 @@ check_solution() { # lab
 
 run_checks() {
     local lab=build/lab1 cmocka_2=/opt/cmocka2 report
-    # These tests take minutes without optimization, so they are not run. They are still
-    # compiled, against cmocka 2, further down.
+    # Ubuntu's gcc adds these flags whenever it optimizes. They cause further warnings.
+    local ubuntu=(-D_FORTIFY_SOURCE=3 -Wformat-security -fstack-protector-strong
+        -fstack-clash-protection)
+    # These tests take longest, so they are not run. They are still compiled, against
+    # cmocka 2, further down.
     local slow=(%_crash %/test_cluster_random %/test_random_shrink
         build/tests/raftsim/test_explore%)
 
-    echo "debian13: unit tests"
-    quick_make run-tests E2E= BUT="${slow[*]}"
+    echo "debian13: unit tests, compiled as on Ubuntu"
+    quick_make run-tests E2E= BUT="${slow[*]}" OPTIMIZE=-Og CPPFLAGS="${ubuntu[*]}"
 
     # Imitate a lab created on Fedora and used on Debian. Fedora's gcc compiles without
     # PIE by default, whereas Debian's links with it.
