@@ -131,7 +131,11 @@ expect_raftctl 0:abc get 'k\u0000'
 expect_raftctl 0: put w/a $'1\ndelete\tw/b\r\e[2J\xc2\x9b\x9b'
 expect_raftctl 0: put w/b $'"é"\t\\n\n'
 # Newer versions of civetweb reject a line break in a URL, so this key goes in a body.
-expect_raftctl 0: put --json - <<<'[{"key":"w/c\nput\t\u009b","value":""}]'
+put_in_body() {
+    request -L -d '{"w/c\nput\t\u009b":""}' "http://${http[1]}/key"
+    [[ $status == 200 ]]
+}
+wait_until 10 put_in_body || fail "a key with a line break: $status $body"
 run_raftctl list w/
 assert_equal "one line for each key" "$output" $'0:w/a\nw/b\nw/c\\nput\\t\\xc2\\x9b'
 
