@@ -24,9 +24,14 @@ delete_directory() { # node
     send_signal CONT "${pid[$1]}"
     wait_until 10 reports_missing_directory "$1" || fail "node $1 does not notice: $body"
 }
+# Requests time out early here, so those that must succeed are repeated.
+backup_succeeds() { # node
+    status=$(curl -s -m 60 -o "$work/backup" -w '%{http_code}' \
+        "http://${http[$1]}/cluster/backup") && [[ $status == 200 ]]
+}
 back_up() { # node
-    assert_equal "backup from node $1" "$(curl -s -m 60 -o "$work/backup" -w '%{http_code}' \
-        "http://${http[$1]}/cluster/backup")" 200
+    wait_until 2 backup_succeeds "$1" || fail "backup from node $1: $status"
+    passed=$((passed + 1))
 }
 
 timing_flags=(--election-timeout 300-600 --heartbeat 50 --request-timeout 1000)
@@ -90,13 +95,14 @@ run_raftd --restore "$work/backup" -raddr "${raft[last]}" "${directory[last]}"
 assert_equal "exit code of the restore" "$exit_code" 0
 start_node "$last"
 wait_until 10 is_ready "$last" || fail "the restored server does not become ready"
-body_matches "$last" '/v1/kv/?keys' '*first*second*' || fail "the backup holds $body"
+wait_until 2 body_matches "$last" '/v1/kv/?keys' '*first*second*' || fail "the backup holds $body"
 
 # ---- The directory of a one-server cluster is deleted --------------------------
 
 wait_until 10 put_succeeds "$last" third || fail "no write after the restore: $body"
 delete_directory "$last"
-request -XPUT -d v "http://${http[last]}/v1/kv/unsafe"
+write_is_decided() { put_succeeds "$last" unsafe || [[ $body == *'data directory is gone'* ]]; }
+wait_until 2 write_is_decided || true
 assert_matches "a write" "$status $body" '5?? *data directory is gone*'
 back_up "$last"
 grep -q third "$work/backup" || fail "the backup lacks the last write"
