@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT
  *
- * test_http_binary_values.c - tests values that contain zero bytes, line breaks
- * in URLs, and very long lists. The text tests in tests/text/http/ cannot
- * express these.
+ * test_http_binary_values.c - tests values that contain zero bytes, URLs that
+ * only some versions of civetweb accept, and very long lists. The text tests in
+ * tests/text/http/ cannot express these.
  */
 #include <string.h>
 #include <sys/socket.h>
@@ -27,6 +27,23 @@ HTTP_TEST(key_with_a_line_break_is_found_or_its_url_is_rejected, f)
     } else {
         assert_int_equal(reply.status, 200);
         assert_string_equal((char *)reply.body, "{\"a\\n\\r\":\"v\"}");
+    }
+    http_client_response_free(&reply);
+}
+
+/* civetweb rejects non-ASCII bytes up to version 1.16, where char is signed. */
+HTTP_TEST(unencoded_key_is_found_or_the_error_shows_its_encoding, f)
+{
+    http_fixture_put(f, "Jörg", "v", 1, KV_TEXT);
+    struct http_client_response reply =
+        http_client_request(f->port, "GET", "/key/Jörg", NULL);
+
+    if (reply.status == 400) {
+        assert_http_error(&reply, ERR_MALFORMED_REQUEST);
+        assert_non_null(strstr((char *)reply.body, "%C3%B6"));
+    } else {
+        assert_int_equal(reply.status, 200);
+        assert_string_equal((char *)reply.body, "{\"Jörg\":\"v\"}");
     }
     http_client_response_free(&reply);
 }

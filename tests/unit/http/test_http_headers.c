@@ -215,7 +215,6 @@ HTTP_TEST_AS(request_that_is_not_valid_http_gets_400, f, setup)
         {400, "GET /key/a b HTTP/1.1\r\nHost: localhost:$P\r\n\r\n"},
         {400, "GET livez HTTP/1.1\r\nHost: localhost:$P\r\n\r\n"},
         {400, "GET /livez HTTP/1.1\r\nno colon\r\n\r\n"},
-        {400, "GET /key/\xff HTTP/1.1\r\nHost: localhost:$P\r\n\r\n"},
     };
 
     HTTP_RAW_REQUESTS(f, requests);
