@@ -14,6 +14,10 @@ BEGIN {
         wanted = substr(wanted, RLENGTH + 1)
     }
     wanted = normalized(wanted)
+    if (wanted ~ /^(section_?)?[0-9][0-9_]*$/) { # 5.4.1 is sec541
+        gsub(/[^0-9]/, "", wanted)
+        wanted = "sec" wanted
+    }
     compact = compacted(wanted)
 }
 
@@ -74,7 +78,9 @@ FILENAME ~ /stops\.txt$/ {
         if (field[5] != "") {
             description[field[1]] = field[5]
         }
-        if (compacted(tolower(field[1])) == compact) {
+        if (field[1] == compact && compact !~ /[0-9]/) {
+            topic_row[field[2]] = FNR
+        } else if (compacted(tolower(field[1])) == compact) {
             is_listed = 1
             row_of[field[2]] = FNR
         }
@@ -189,6 +195,19 @@ function rank(i,    level)
     return level ? 2 * level + (!in_lab_0 && (names[i] in is_graded || files[i] in is_graded)) : 0
 }
 
+# Returns the test that stops.txt lists for the wanted topic, or 0. It is not ranked, so that
+# it displaces none of the tests whose names start with that word.
+function topic_test(    i, first)
+{
+    for (i = 1; i <= count; i++) {
+        if (names[i] in topic_row && (wanted_kind == "" || kinds[i] == wanted_kind) &&
+            (!first || topic_row[names[i]] < topic_row[names[first]])) {
+            first = i
+        }
+    }
+    return first
+}
+
 function line_with(text, file,    line, number)
 {
     while ((getline line < file) > 0) {
@@ -268,13 +287,15 @@ END {
             best = i
         }
     }
-    if (!ranks[best]) {
+    opened = topic_test()
+    if (!opened && !ranks[best]) {
         explain_no_match()
         exit 1
     }
-    print_match(best)
+    opened = opened ? opened : best
+    print_match(opened)
     for (i = 1; i <= count; i++) {
-        if (ranks[i] == ranks[best] && i != best) {
+        if (ranks[i] && ranks[i] == ranks[best] && i != opened) {
             print_match(i)
         }
     }
