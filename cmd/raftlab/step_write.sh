@@ -23,13 +23,14 @@ PUT) path=/v1/kv/x body=1 ;;
 *) die "METHOD must be POST or PUT" ;;
 esac
 has gdb || ! has lldb || : "${DEBUGGER:=lldb}"
-case ${DEBUGGER:=gdb} in
+case ${DEBUGGER:-gdb} in
 gdb | lldb) ;;
 *) die "DEBUGGER must be gdb or lldb" ;;
 esac
-for program in "$DEBUGGER" curl; do
+for program in "${DEBUGGER:-gdb}" curl; do
     has "$program" || die "this needs $program: install it with your package manager"
 done
+DEBUGGER=$(SHELL=/bin/sh sh cmd/raftlab/step/find_debugger.sh "$raftd")
 
 # Prints nothing more if the server ends without responding, as it does on `quit`.
 send_write() { # address

@@ -1,0 +1,33 @@
+#!/bin/sh
+# find_debugger.sh - prints $DEBUGGER, or by default the first of gdb and lldb, once it has
+# run PROGRAM up to main(). If no debugger can, it shows what they said, and fails.
+#   find_debugger.sh PROGRAM
+set -eu
+
+program=$1
+failures=''
+if [ -n "${DEBUGGER:-}" ]; then set -- "$DEBUGGER"; else set -- gdb lldb; fi
+
+run_to_main() { # debugger
+    case $1 in
+    *lldb*) "$1" -x -b -S docs/raft.lldb -o 'breakpoint set --name main' -o run -k quit "$program" ;;
+    *) "$1" -nx -batch -ex 'break main' -ex run "$program" ;;
+    esac
+}
+
+for debugger; do
+    command -v "$debugger" >/dev/null || continue
+    output=$(LC_ALL=C run_to_main "$debugger" </dev/null 2>&1) || true
+    case $output in
+    *'Breakpoint 1, '* | *'stop reason = breakpoint'*)
+        printf '%s\n' "$debugger"
+        exit
+        ;;
+    esac
+    failures="$failures
+step: $debugger cannot start a program on this machine. It says:
+$(printf '%s\n' "$output" | tail -n 8 | sed 's/^/    /')"
+done
+printf '%s\n' "${failures#?}" \
+    'A debugger needs ptrace, which some containers forbid, and emulators of another CPU lack.' >&2
+exit 1
