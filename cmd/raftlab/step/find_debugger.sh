@@ -26,7 +26,7 @@ for debugger; do
     esac
     failures="$failures
 step: $debugger cannot start a program on this machine. It says:
-$(printf '%s\n' "$output" | tail -n 8 | sed 's/^/    /')"
+$(printf '%s\n' "$output" | sed '/^(lldb) /d; s/^/    /' | tail -n 8)"
 done
 printf '%s\n' "${failures#?}" \
     'A debugger needs ptrace, which some containers forbid, and emulators of another CPU lack.' >&2
