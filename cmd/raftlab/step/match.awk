@@ -14,7 +14,8 @@ BEGIN {
         wanted = substr(wanted, RLENGTH + 1)
     }
     wanted = normalized(wanted)
-    if (wanted ~ /^(section_?)?[0-9][0-9_]*$/) { # 5.4.1 is sec541
+    # 5.4.1 and "Section 5.4.1" are sec541, but section7 starts the name of a test.
+    if (wanted ~ /^(section_?[0-9]_)?[0-9][0-9_]*$/) {
         gsub(/[^0-9]/, "", wanted)
         wanted = "sec" wanted
     }
