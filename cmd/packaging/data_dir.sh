@@ -99,7 +99,7 @@ place() { # a cluster's directory
     printf '%s\n' "This file system ignores chmod, so the data of $1 is kept in $outside"
 }
 
-# Fails if a server is left that may use the cluster's directory.
+# Stops this clone's servers. Fails if a pid file names a running server of another clone.
 stop() { # a cluster's directory
     CLUSTER_DIR=$1 bash "${0%data_dir.sh}../raftd/cluster.sh" down >/dev/null </dev/null
 }
