@@ -8,17 +8,34 @@
  * (cmd/raftsim/cluster/checker.h). */
 #include "raft/internal.h"
 
+/* These two functions repeat raft_log_term_at() and raft_log_has(), which
+ * students write in lab 7. A mistake there must not pass for a lost entry. */
+static raft_term stored_term(const struct raft_log *log, raft_index index)
+{
+    return index == log->base_index ? log->base_term
+                                    : raft_log_at(log, index)->term;
+}
+
+static bool is_stored(const struct raft_log *log, raft_index index,
+                      raft_term term)
+{
+    return index >= log->base_index && index <= log->base_index + log->count &&
+           stored_term(log, index) == term;
+}
+
 struct raft_state_before raft_capture_state(const struct raft *r)
 {
+    const raft_index last_index = r->log.base_index + r->log.count;
+
     return (struct raft_state_before){
         .role = r->role,
         .current_term = r->current_term,
         .voted_for = r->voted_for,
         .commit_index = r->commit_index,
-        .commit_term = raft_log_term_at(&r->log, r->commit_index),
+        .commit_term = stored_term(&r->log, r->commit_index),
         .last_applied = r->last_applied,
-        .last_index = raft_log_last_index(&r->log),
-        .last_term = raft_log_last_term(&r->log),
+        .last_index = last_index,
+        .last_term = stored_term(&r->log, last_index),
         .snapshot_index = r->snapshot.last_index};
 }
 
@@ -59,7 +76,7 @@ static void check_snapshot(const struct raft *r)
     raft_assert_or(s->last_index <= r->last_applied,
                    "the snapshot covers entries that have not been applied");
     raft_assert_or(
-        raft_log_has(&r->log, s->last_index, s->last_term),
+        is_stored(&r->log, s->last_index, s->last_term),
         "the log has no entry with the snapshot's last index and term");
     raft_assert_or(s->config.index <= s->last_index,
                    "the snapshot's configuration comes from after its last "
@@ -106,10 +123,9 @@ static void check_progress(const struct raft_state_before *old,
                    "an older snapshot replaced a newer one");
     /* The last committed entry must still be in the log, or have been
      * compacted. */
-    raft_assert_or(
-        old->commit_index < r->log.base_index ||
-            raft_log_has(&r->log, old->commit_index, old->commit_term),
-        "Fig3:LC: a committed entry was replaced");
+    raft_assert_or(old->commit_index < r->log.base_index ||
+                       is_stored(&r->log, old->commit_index, old->commit_term),
+                   "Fig3:LC: a committed entry was replaced");
     if (old->current_term != r->current_term) {
         return;
     }
@@ -119,7 +135,7 @@ static void check_progress(const struct raft_state_before *old,
                        "changed its vote within a term");
     }
     if (old->role == RAFT_LEADER) {
-        raft_assert_or(raft_log_has(&r->log, old->last_index, old->last_term),
+        raft_assert_or(is_stored(&r->log, old->last_index, old->last_term),
                        "Fig3:LAO: Leader Append-Only is violated: a leader "
                        "replaced entries of its own log");
     }
