@@ -1,13 +1,14 @@
 #!/usr/bin/env bash
 # submissions.sh - checks which files the grader takes from a submission for lab 5, and
-# when it refuses to choose. Nothing is compiled: each file holds only its own path.
+# when it refuses to choose. Nothing is compiled: each file holds its own path, and
+# the outline of one of the lab's functions.
 # shellcheck source-path=SCRIPTDIR source=../lib/e2e.bash
 . "$(dirname "$0")/../lib/e2e.bash"
 # shellcheck source=../../../cmd/raftlab/class/submission.bash
 . cmd/raftlab/class/submission.bash
 
 work=$(cd "$work" && pwd) # take_files changes the directory
-number=5 project=$PWD lab=$work/lab ours='' student=$work/student
+number=5 project=$PWD lab=$work/lab ours='begin() finish() ' student=$work/student
 files='raft/membership.c raft/membership_change.c'
 stub='Yours to write'
 mkdir -p "$lab/raft"
@@ -21,6 +22,7 @@ hand_in() { # path[=text]...
     for file in "$@"; do
         mkdir -p "$(dirname "$student/${file%%=*}")"
         printf '%b\n' "${file#*=}" >"$student/${file%%=*}"
+        [[ $file == *=* ]] || printf 'void\nfinish (int a)\n{\n}\n' >>"$student/$file"
     done
 }
 
@@ -60,6 +62,8 @@ for other in membership-1.c backup/membership.c raft/membership.c; do
     hand_in final/membership.c "$other"
     refuses 'could be membership.c'
 done
+hand_in membership.c 'membership-driver.c=void finish(void); int main(void) { if (begin(1)) { } }'
+takes membership.c
 hand_in membership.c=same 'copy/membership.c=same\r'
 takes same
 hand_in "${handout[@]}" a/raft/membership.c a/backup/membership.c
@@ -108,6 +112,15 @@ hand_in "${handout[@]}" a/raft/membership.c lab5.tar.gz a/scratch.c
 takes a/raft/membership.c
 
 # ---- The student's headers --------------------------------------------------
+
+# A folder of an earlier release has other headers, which its student has not changed.
+hand_in "${handout[@]}" 'a/raft/internal.h=as it was then'
+tar -cf "$student/a/cmd/raftlab/given/headers.tar" -C "$student/a" raft/internal.h
+takes "$stub"
+! grep differs "$work/notes" || fail "an unchanged header gets a note"
+echo mine >>"$student/a/raft/internal.h"
+takes "$stub"
+grep -q 'internal.h differs' "$work/notes" || fail "a changed header gets no note"
 
 hand_in 'membership.c=#include "My Debug.h"' 'doe_12_36_My Debug-1.h=mine'
 takes mine 'raft/my debug.h'
