@@ -1,6 +1,7 @@
 # differ.awk - compares two transcripts of a scenario: one from the student's Raft, and
 # one from the reference implementation. Prints the first event at which they differ,
-# with only the lines that the other transcript lacks, and then how the student's run ends.
+# with only the lines that the other transcript lacks. It compares messages and states,
+# but no sentences or rules, because those depend on the student's rule() annotations.
 #
 #   awk -v stops=1 -f rules.awk -f differ.awk raft/rules.h STUDENT REFERENCE
 #
@@ -10,14 +11,13 @@ BEGIN {
     ours = ARGV[2]
     right = ARGV[3]
     margin = sprintf("%14s", "")
-    MAX_SENTENCES = 32 # a transcript may have dropped some, if an event has this many
 }
 
-function add(group, text)
+function add(text)
 {
-    if (!((run, number, group, text) in has)) {
-        has[run, number, group, text] = 1
-        lines[run, number, group, ++line_count[run, number, group]] = text
+    if (!((run, number, text) in has)) {
+        has[run, number, text] = 1
+        lines[run, number, ++line_count[run, number]] = text
     }
 }
 
@@ -34,10 +34,10 @@ function expand(servers, ids,    ranges, n, i, id, total)
 }
 
 # A transcript merges equal lines about several servers. They are compared one by one.
-function add_each(group, text,    before, after, ids, n, i)
+function add_each(text,    before, after, ids, n, i)
 {
     if (!match(text, /^[a-z ]+ (S[0-9]>)?S[0-9][,.]/)) {
-        add(group, text)
+        add(text)
         return
     }
     match(text, /S[0-9]((,|\.\.)S[0-9])+/)
@@ -45,7 +45,7 @@ function add_each(group, text,    before, after, ids, n, i)
     after = substr(text, RSTART + RLENGTH)
     n = expand(substr(text, RSTART, RLENGTH), ids)
     for (i = 1; i <= n; i++) {
-        add(group, before ids[i] after)
+        add(before ids[i] after)
     }
 }
 
@@ -53,15 +53,13 @@ function add_each(group, text,    before, after, ids, n, i)
 function end_line()
 {
     gsub(/ +/, " ", pending)
-    if (sub(/^in words /, "", pending)) {
-        add("words", pending)
-    } else if (pending ~ /^S[0-9] /) {
+    if (pending ~ /^S[0-9] /) {
         changed[run, number, substr(pending, 2, 1)] = pending
         is_complete[run, number] = 1
     } else if (pending ~ /^(rules|why) /) {
         is_complete[run, number] = 1
-    } else if (pending != "") {
-        add_each("facts", pending)
+    } else if (pending != "" && pending !~ /^in words /) {
+        add_each(pending)
     }
     pending = ""
 }
@@ -80,11 +78,11 @@ FNR == 1 { run = FILENAME; number = 0 }
 /^     [^ ]/ { pending = substr($0, 6) }
 
 # Returns up to `most` lines of event `at` that one run has and the other lacks.
-function only_in(one, other, group, most,    i, text, found, count)
+function only_in(one, other, most,    i, text, found, count)
 {
-    for (i = 1; i <= line_count[one, at, group] && count < most; i++) {
-        text = lines[one, at, group, i]
-        if (!((other, at, group, text) in has)) {
+    for (i = 1; i <= line_count[one, at] && count < most; i++) {
+        text = lines[one, at, i]
+        if (!((other, at, text) in has)) {
             found = found text "\n"
             count++
         }
@@ -126,18 +124,9 @@ function state_only_in(one, other,    id)
     return ""
 }
 
-function differs_in(group)
+function print_side(head, one, other,    text, line, n, i)
 {
-    return only_in(ours, right, group, 1) != "" || only_in(right, ours, group, 1) != ""
-}
-
-function has_all_sentences(one) { return line_count[one, at, "words"] < MAX_SENTENCES }
-
-function print_side(head, one, other,    in_words, text, line, n, i)
-{
-    in_words = has_all_sentences(one) && has_all_sentences(other) && differs_in("words")
-    text = only_in(one, other, "words", in_words ? 3 : 0)
-    text = text only_in(one, other, "facts", in_words ? 1 : 3) state_only_in(one, other)
+    text = only_in(one, other, 3) state_only_in(one, other)
     if (one == ours && is_cut_short()) {
         text = text "(stops during this event)\n"
     }
@@ -150,31 +139,14 @@ function print_side(head, one, other,    in_words, text, line, n, i)
     }
 }
 
-function print_ending(    n, i, told)
-{
-    for (at = at < last[ours] - 5 ? last[ours] - 5 : at + 1; at <= last[ours]; at++) {
-        n = line_count[ours, at, "words"]
-        if (n > 0) {
-            if (!told++) {
-                print "\nHow your run ends:"
-            }
-            wrap("  event " at ", ", "    ", name[at])
-        }
-        for (i = n > 3 ? n - 2 : 1; i <= n; i++) {
-            wrap("    ", "    ", lines[ours, at, "words", i])
-        }
-    }
-}
-
 END {
     end_line()
     for (at = 1; at <= last[ours] && at <= last[right]; at++) {
-        if (differs_in("facts") || state_only_in(ours, right) != "" ||
-            state_only_in(right, ours) != "") {
-            print "\nThe first difference from the reference implementation is at event " at ", " name[at] ":"
+        if (only_in(ours, right, 1) state_only_in(ours, right) != "" ||
+            only_in(right, ours, 1) state_only_in(right, ours) != "") {
+            print "The first difference from the reference implementation is at event " at ", " name[at] ":"
             print_side("  yours       ", ours, right)
             print_side("  reference   ", right, ours)
-            print_ending()
             break
         }
     }

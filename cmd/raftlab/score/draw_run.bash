@@ -4,6 +4,8 @@
 #
 # shellcheck shell=bash disable=SC2154
 
+right=$B/right # raftsim with the reference implementation, copied there by fits.sh
+
 # raftsim saves a random run that stalls in full. Replaces it with a short one, if it can.
 shorten_stall() {
     [[ $class == '[liveness]' && -n $failed_seed && -n $story ]] || return 0
@@ -31,6 +33,7 @@ record_run() {
     : >"$work/run.txt"
     : >"$work/run.svg"
     : >"$work/waits.txt"
+    : >"$work/waits"
     : >"$work/printed"
     [[ -n $story ]] || return 0
     [[ ! $class =~ liveness|memory ]] || fails_at_end=--fails-at-end
@@ -38,15 +41,36 @@ record_run() {
     sed -E 's/^ *(say|mark)( .*)?$//; s/^title +/&Scenario: /' "$story" >"$work/run.raft"
     play_for 5 "$work/draw-run" ${goes_on:+"$goes_on"} ${fails_at_end:+"$fails_at_end"} \
         "$work/run.raft" "$work" 2>&1 |
-        tail -c 4000 | tr '\000-\010\013-\037\177' '[?*]' |
+        tail -c 4000 | printable |
         awk '
             /grade\.sh: line / { next } # the notice of bash that the program has crashed
             !/: runtime error: / || !seen[$0]++' | tail -n 40 >"$work/printed"
     [[ $class =~ liveness|expectation && -s $work/waits.txt ]] || return 0
     {
-        printf '\nWho waits for whom at the end of your run:\n'
+        echo 'Who waits for whom at the end of your run:'
         sed 's/^/  /' "$work/waits.txt"
     } >"$work/waits"
+}
+
+# Prints a simulator's transcript, without the student's output that comes before it.
+transcript_of() { # raftsim
+    play "$1" ${goes_on:+"$goes_on"} "$story" | sed -n '/^     servers [0-9]/,$p'
+    return "${PIPESTATUS[0]}"
+}
+
+# Prints where the run on the student's Raft first differs from the reference's.
+compare_runs() {
+    local status=0 stops=''
+    [[ -n $story && $class != '[memory]' ]] || return 0
+    transcript_of "$B/raftsim" >"$work/ours" || status=$?
+    transcript_of "$right" >"$work/right" || true
+    case $status in
+    0 | 65) ;;
+    1) [[ ! $class =~ safety|crash|timeout ]] || stops=1 ;;
+    *) return 0 ;; # the transcript is incomplete
+    esac
+    awk -v stops="$stops" -f cmd/raftlab/rules.awk -f cmd/raftlab/score/differ.awk raft/rules.h \
+        "$work/ours" "$work/right"
 }
 
 # Prints the reference implementation's diagram. A random run was recorded on the
@@ -133,25 +157,49 @@ END
     print_diagram "$work/reference.svg"
 }
 
-# The failure comes last, because a terminal shows the end of the text.
+print_summary() {
+    local part
+    [[ ! -s $work/printed ]] || printf '\nThe end of your output:\n%s\n' "$(tail -n 10 "$work/printed")"
+    for part in first-difference waits failure; do
+        [[ ! -s $work/$part ]] || { echo && cat "$work/$part"; }
+    done
+    printf '\nOpen %s in a browser to see this run as a diagram.\n' "$B/story.html"
+    [[ -z $story ]] || echo "To print all of it: $B/raftsim --format text ${goes_on:+$goes_on }$story"
+}
+
+# Prints the last whole events that fit into 80 lines along with the summary, but at least
+# three. An `expect` line does not count as one. The failure comes last, because a terminal
+# shows the end of the text.
 print_text() {
     print_note
-    cat "$work/run.txt"
-    [[ ! -s $work/printed ]] || printf '\nThe end of your output:\n%s\n' "$(<"$work/printed")"
-    [[ ! -s $work/first-difference ]] || echo
-    cat "$work/first-difference" "$work/waits"
-    echo
-    cat "$work/failure"
-    printf '\nOpen %s in a browser to see this run as a diagram.\n' "$B/story.html"
+    print_summary >"$work/summary"
+    awk -v room=$((79 - $(wc -l <"$work/summary"))) '
+        { line[NR] = $0 }
+        END {
+            for (i = first = NR; i > 0 && (events < 3 || NR - i < room); i--) {
+                if (i == 1 || line[i] ~ /^ *[0-9]+  [a-z]/) {
+                    first = i
+                    events += line[i] !~ /^ *[0-9]+  expect /
+                }
+            }
+            if (first > 1) print "The beginning of this run is left out."
+            for (i = first; i > 0 && i <= NR; i++) print line[i]
+        }' "$work/run.txt"
+    cat "$work/summary"
 }
 
 draw_run() {
     if [[ -z $breaks ]]; then
-        echo 'No simulated run fails, so there is nothing to draw.' |
-            cat - "$work/failure" >"$B/story.txt"
+        echo 'No simulated run fails, so there is nothing to draw.' >"$B/story.txt"
         return
     fi
-    sed '/./,$!d' "$work/difference" | sed '/^$/,$d' >"$work/first-difference"
+    record_run
+    compare_runs >"$work/first-difference"
+    {
+        echo "The failure: $(describe_run)"
+        sed '1s/^a/Your code has a/' "$work/memory-error"
+        cat "$work/stack"
+    } | printable >"$work/failure"
     # A run of thousands of events is of no use for comparison.
     if [[ -n $story ]] && (($(wc -l <"$story") <= 300)); then
         draw_reference

@@ -7,30 +7,28 @@
 # 3. The verdict, such as "passes" or "fails".
 # 4. The executable that contains the test.
 # 5. The failure message.
-# 6. and later: the lines of the failed test's report (see failure.awk).
+# 6. The test's size.
+# 7. and later: the lines of the failed test's report (see failure.awk).
 #
 # Each rule of the Raft paper earns one point if its tests pass. Seven more points are
 # for safety, liveness, passing the simulator's scenarios, and labeling each rule in the
 # code with a rule() call.
 #
-# The caller describes the student's mistakes in these variables:
-# - `stories` is a file that lists the simulator scenarios that failed.
-# - `found` is a file that lists other failures, such as those in randomized runs.
-# - `marks` is a file that lists the Raft rules that the student forgot to label.
-# - `breaks` is the message for the most important failure, and `main_class` its class.
-# - `story` is a scenario file that reproduces that failure.
-# - `memory_error` is a file that describes a memory error, if there is one.
-# - `functions` is a file with the output of rule_functions.awk.
-# - `unwritten` lists the functions that the student has not written yet.
+# grade.sh describes the other failures in files of the folder `work`:
+# - "stories" lists the simulator scenarios that failed.
+# - "found" lists other failures, such as those in randomized runs.
+# - "marks" lists the Raft rules that the student forgot to label.
+# - "memory-error" and "stack" come from sanitize.bash.
 #
-# If `json` is set, the output is JSON instead of a table. Along with the table, the script
-# describes one failed test in the file `failed_test`, and writes the student's next step
-# to the file `next_step`.
+# It also chooses one failing run of a cluster. $BREAKS is its message, `main_class` its
+# class, and $RUN its description. `story` is its scenario, which the command `replay` plays.
+#
+# `unwritten` lists the functions that the student has not written yet. If `json` is set, the
+# output is JSON instead of a table.
 
 function text(s)
 {
-    gsub(/\\/, "\\\\", s)
-    gsub(/"/, "\\\"", s)
+    gsub(/["\\]/, "\\\\&", s)
     gsub(/\n/, "\\n", s)
     gsub(/[\001-\037]/, " ", s)
     return "\"" s "\""
@@ -43,6 +41,8 @@ function contents(file,    line, all)
     }
     return all
 }
+
+function in_work(name) { return work == "" ? "" : work "/" name }
 
 function add_row(tag, worth, sentence)
 {
@@ -86,7 +86,10 @@ function judge_all(file,    what)
     }
 }
 
-BEGIN { FS = OFS = "\t" }
+BEGIN {
+    FS = OFS = "\t"
+    MAX_NAMES = 3 # of failed tests under one row
+}
 
 FILENAME == "lab.txt" {
     if ($0 ~ /^lab /) {
@@ -133,21 +136,18 @@ $1 == "-" { $1 = $2 }
     }
 }
 
-function note_failure(    i)
+# The main test is the smallest that fails, and preferably not in its setup.
+function note_failure(    size)
 {
     failed[$1] = failed[$1] (failed[$1] == "" ? "" : " ") $2
-    failure_count++
-    # A row can borrow a test that is about something else. Such a test, like one that
-    # failed in its setup, is no evidence against the row's rule.
-    if ($3 == "fails" && rule_of($2) == $1 && !evidence[$1]++) {
-        accused_count++
+    if ($5 !~ /^skipped, /) {
+        named[$1, ++name_count[$1]] = ($3 == "blocked" ? "fails in its setup: " : "fails: ") $2
     }
-    if (!($1 in said)) {
-        said[$1] = $5
-        program[$1] = $4
-        for (i = 6; i <= NF; i++) {
-            report[$1, ++report_lines[$1]] = $i
-        }
+    size = $6 + ($3 == "blocked" ? 10000000 : 0)
+    if (main_test == "" || size < main_size) {
+        main_test = $2
+        main_size = size
+        main_result = $0
     }
 }
 
@@ -205,12 +205,16 @@ function score_last_rows(first,    left, i, tag)
 }
 
 # Returns the main reason for lost points, as one line for the instructor's table.
-function reason(    i, all)
+function reason(    i, field, all)
 {
-    all = breaks
+    all = ENVIRON["BREAKS"]
+    if (all == "" && main_test != "") {
+        split(main_result, field, "\t")
+        all = "Expected: " in_words(main_test) ": " field[5]
+    }
     for (i = 1; i <= count && all == ""; i++) {
         if (point[row[i]] < of[row[i]]) {
-            all = (row[i] in program ? "Expected: " should_be(row[i]) ": " : "") said[row[i]]
+            all = said[row[i]]
         }
     }
     return points < sum && unwritten != "" ? "Not written yet: " unwritten "- " all : all
@@ -226,109 +230,76 @@ function print_row(tag,    names)
         (names == "" ? "" : "\"" names "\"")
 }
 
-function first_failed(tag,    name)
+# Turns a test's name into words. For example, fig2_rv2_second_candidate_in_a_term_is_denied
+# becomes "second candidate in a term is denied".
+function in_words(name)
 {
-    name = failed[tag]
-    sub(/ .*/, "", name)
+    if (rule_of(name) != "") {
+        sub(/^[a-z0-9]*_[a-z0-9]*_/, "", name)
+    }
+    gsub(/_/, " ", name)
     return name
 }
 
-# Describes the expected behavior for a failed rule. The text comes from the name of the
-# first failed test. For example, fig2_rv2_second_candidate_in_a_term_is_denied becomes
-# "second candidate in a term is denied".
-function should_be(tag,    words)
+function print_table_row(tag,    margin, i)
 {
-    words = first_failed(tag)
-    if (rule_of(words) != "") {
-        sub(/^[a-z0-9]*_[a-z0-9]*_/, "", words)
+    margin = sprintf("%27s", "")
+    wrap(sprintf("%d/%d    %-11s %3d/%-3d ", point[tag], of[tag], \
+        place[tag] == "-" ? "-" : tag, passed[tag], tests[tag]), margin, says[tag])
+    if (ignored[tag]) {
+        print margin "Tests not counted, because their setup fails: " ignored[tag] "."
     }
-    gsub(/_/, " ", words)
-    return words
-}
-
-function functions_for(tag,    line, field, list)
-{
-    while (functions != "" && (getline line < functions) > 0) {
-        split(line, field, "\t")
-        if (field[1] == tag) {
-            list = list (list == "" ? "" : ", ") field[2]
-        }
+    for (i = 1; i <= name_count[tag] && i <= MAX_NAMES; i++) {
+        print "       " named[tag, i]
     }
-    close(functions)
-    return list
-}
-
-function has_crashed(tag) { return said[tag] ~ /^the test |(^|[ (])(raft|kv)\/[a-z_\/]*\.c:[0-9]/ }
-
-function print_failed(tag,    i, margin, error)
-{
-    margin = sprintf("%7s", "")
-    # One crash or failed assertion often ends the tests of many rules.
-    error = has_crashed(tag) ? said[tag] : first_failed(tag)
-    sub(/ \(tests\/[^ ]*\)$/, "", error)
-    if (error in first_with) {
-        wrap(margin, margin "    ", "The test \"" should_be(tag) "\" fails with the same " \
-            "message as \"" first_with[error] "\" above.")
-    } else {
-        first_with[error] = should_be(tag)
-        wrap(margin "Failed test: ", margin "    ", should_be(tag) ".")
-        for (i = 1; i <= report_lines[tag]; i++) {
-            wrap(margin (report[tag, i] ~ /^ / ? "  " : ""), margin "    ", report[tag, i])
-        }
+    if (name_count[tag] > MAX_NAMES) {
+        print "       and " name_count[tag] - MAX_NAMES " more"
     }
-    print ""
-    # One bug often fails tests of several rules. Suspect the rule with the most failures.
-    if (suspect == "" || tests[tag] - passed[tag] > tests[suspect] - passed[suspect]) {
-        suspect = tag
+    # The run below the table explains the other rows, and usually the safety violation.
+    if (point[tag] < of[tag] && (tag in said) &&
+        (passed[tag] || tag == "marks" || (tag == "safety" && main_class != "[safety]"))) {
+        wrap(margin, margin "  ", said[tag])
     }
 }
 
-# Describes one failed test. It names a rule only if most failures are in that rule's row,
-# and some in its own tests. Missing progress also fails the tests of neighboring rules, so
-# unless safety is violated, no other rule's own test may fail. Without such a rule, a
-# stall says more than an arbitrary test does.
-function print_main_test(    has_rule)
+function print_main_test(    field, n, i)
 {
-    has_rule = evidence[suspect] && 2 * (tests[suspect] - passed[suspect]) > failure_count &&
-        (accused_count == 1 || main_class == "[safety]")
-    if (has_rule || main_class != "[liveness]") {
-        printf("the test \"%s\"%s fails: %s\n", should_be(suspect), \
-            (has_rule ? " of rule " suspect : ""), said[suspect]) > failed_test
-        # A crash can come from any function.
-        if (evidence[suspect] && !has_crashed(suspect) && functions_for(suspect) != "") {
-            print "  Your code for " suspect ": " functions_for(suspect) "." > failed_test
-        }
-        print "\nTo debug the main failure: make step TEST=" first_failed(suspect)
+    n = split(main_result, field, "\t")
+    print "\nMain failure: the test \"" in_words(main_test) "\" fails" \
+        (field[3] == "blocked" ? " in its setup." : ".")
+    for (i = 7; i <= n; i++) {
+        wrap(field[i] ~ /^ / ? "    " : "  ", "      ", field[i])
     }
+    print "To debug the main failure: make step TEST=" main_test
 }
 
-# Returns why one of the last four rows lost its points.
-function cause_of(tag)
+# A memory error comes first, because it can cause any other failure. Next comes a failed
+# test, which is closer to the cause than a whole cluster.
+function print_failures(    memory_error, run, step)
 {
-    if (passed[tag] || tag == "marks") {
-        return said[tag]
+    memory_error = contents(in_work("memory-error"))
+    run = ENVIRON["RUN"]
+    if (memory_error != "") {
+        printf "\nMain failure: %s", memory_error
+        step = "fix the memory error, which can cause any other failure."
+    } else if (main_test != "") {
+        print_main_test()
+        step = "fix the main failure." (story == "" ? "" : " To see the cluster's run, run make story.")
     }
-    if (main_class == "[memory]") {
-        return "A run fails. Fix the memory error below first."
+    if (run != "") {
+        print "\n" (step == "" ? "Main failure: " : "In a cluster: ") run
     }
-    return times_said[said[tag]]++ ? "The same failure as above." : said[tag]
-}
-
-function choose_next_step()
-{
+    if (story != "") {
+        print "  " replay "   runs this scenario on your Raft"
+    }
+    printf "%s", contents(in_work("stack"))
     if (unwritten != "") {
-        return "write " substr(unwritten, 1, index(unwritten, " ") - 1) "."
+        step = "write " substr(unwritten, 1, index(unwritten, " ") - 1) "."
+    } else if (step == "") {
+        step = run != "" ? "run make story, which shows the failing run of your Raft." : \
+            "fix this: " reason()
     }
-    if (has_memory_error) {
-        return "fix the memory error, which can cause any other failure."
-    }
-    if (breaks != "") {
-        return "run make story, which shows the failing run of your Raft."
-    }
-    if (suspect != "") {
-        return "compare \"Expected\" with \"Seen\" in that test's report above."
-    }
-    return "fix this: " reason()
+    print "\nNext step: " step
 }
 
 # Scripts may look for a row under the name that it had in an earlier release. Prints the
@@ -344,15 +315,15 @@ function print_former_row(former, tag)
 }
 
 END {
-    has_memory_error = contents(memory_error) != ""
     for (i = 1; i <= in_part_count; i++) {
         add_rule(in_parts[i])
     }
     for (i = 1; i <= rule_count; i++) {
         add_rule(all[i])
     }
-    judge_all(stories)
-    judge_all(found)
+    judge_all(in_work("stories"))
+    judge_all(in_work("found"))
+    marks = in_work("marks")
     while (marks != "" && (getline mark < marks) > 0) {
         match(mark, /out, [A-Z_0-9]*/)
         # The student forgot to label a Raft rule with a rule() call. If that rule's
@@ -385,17 +356,7 @@ END {
     }
     print "Lab " lab "\n\nPoints Rule         Tests  Description"
     for (i = 1; i <= count; i++) {
-        tag = row[i]
-        wrap(sprintf("%d/%d    %-11s %3d/%-3d ", point[tag], of[tag], \
-            place[tag] == "-" ? "-" : tag, passed[tag], tests[tag]), sprintf("%27s", ""), says[tag])
-        if (ignored[tag]) {
-            printf "%27sTests not counted, because their setup fails: %d.\n", "", ignored[tag]
-        }
-        if (tag in program) {
-            print_failed(tag)
-        } else if (point[tag] < of[tag]) {
-            wrap(sprintf("%27s", ""), sprintf("%29s", ""), cause_of(tag))
-        }
+        print_table_row(row[i])
     }
     print "\n" points " of " sum " points"
     for (i = 1; i <= count; i++) {
@@ -409,10 +370,7 @@ END {
         print ""
         wrap("Not written yet: ", "  ", unwritten)
     }
-    if (suspect != "" && !has_memory_error) {
-        print_main_test()
-    }
     if (points < sum) {
-        print "\nNext step: " choose_next_step() > next_step
+        print_failures()
     }
 }

@@ -26,7 +26,7 @@ enum player_result render_scenario(const struct scenario *scenario,
     if (result != PLAYER_INVALID || format == RENDER_TEXT) {
         switch (format) {
         case RENDER_TEXT:
-            transcript_print(out, recording, true);
+            transcript_print(out, recording, TRANSCRIPT_WITH_RULES);
             break;
         case RENDER_JSON:
             draw_json(out, recording);

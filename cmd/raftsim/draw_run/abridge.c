@@ -121,7 +121,10 @@ static void keep_causes(struct abridger *a, const struct recording_event *event)
 {
     const bool keeps_all = handles_chosen_messages(event) &&
                            a->recording->event_count <= MAX_CHOSEN_EVENTS;
-    bool has_effect = !event->ended; /* the last input ended the run */
+    /* The last input before a violation is its cause. */
+    bool has_effect =
+        a->recording->violated &&
+        event == &a->recording->events[a->recording->event_count - 1];
     size_t end = event->first + event->count;
 
     for (size_t i = end; i-- > event->first;) {

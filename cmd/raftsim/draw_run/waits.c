@@ -201,8 +201,8 @@ static void print_local_work(const struct ending *e,
     }
     if (reads != NULL) {
         fprintf(e->out,
-                "A client waits for S%llu to answer a read (%s, "
-                "commit_index=%llu last_applied=%llu).\n  %s\n",
+                "S%llu has a read in pending_reads (%s, commit_index=%llu "
+                "last_applied=%llu).\n  %s\n",
                 (ull)server->id, server_state_role_text(server),
                 (ull)server->commit_index, (ull)server->last_applied, reads);
     }

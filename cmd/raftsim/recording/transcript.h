@@ -11,12 +11,18 @@
 
 #include "cmd/raftsim/recording/recording.h"
 
-/* Prints a recorded scenario to `out` as plain text, including the Raft rules
- * that the servers followed. If `describe_rules` is true, the first mention of
- * a rule also explains it.
+enum transcript_kind {
+    /* Lists the Raft rules that the servers followed, and explains each at its
+     * first mention. */
+    TRANSCRIPT_WITH_RULES,
+    /* Lists no rules, but shows every server after the last event. */
+    TRANSCRIPT_OF_FAILURE
+};
+
+/* Prints a recorded scenario to `out` as plain text.
  *
  * Allocates memory that is freed with the recording. Not thread-safe. */
 void transcript_print(FILE *out, struct recording *recording,
-                      bool describe_rules);
+                      enum transcript_kind kind);
 
 #endif

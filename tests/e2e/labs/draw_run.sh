@@ -7,6 +7,7 @@
 # shellcheck source-path=SCRIPTDIR source=../lib/e2e.bash
 . "$(dirname "$0")/../lib/e2e.bash"
 
+sh cmd/packaging/deps.sh install grader
 number=$1 lab=$work/lab
 export CFLAGS=-Werror # the same flags as labs.sh, so that its build of the lab is reused
 [[ ! -d ${B:=build}/grade/lab ]] || cp -Rp "$B/grade/lab" "$lab"
@@ -44,10 +45,14 @@ grade_with() { # sed-script pattern
     awk -v kept="$2" '!/^(test|story) / || !count++ || $0 ~ kept' "$work/lab.txt" >"$lab/lab.txt"
     make_in_lab grade >"$grade"
     make_in_lab story >"$story"
-    [[ $(tail -n 1 "$grade") =~ ^'Next step: '(run make story|fix the memory) ]] || fail "no next step: $(<"$grade")"
+    [[ $(tail -n 1 "$grade") =~ ^'Next step: '(run make story|fix the m) ]] || fail "no next step: $(<"$grade")"
     has "$page" '<text class="title".*>Your Raft'
     has "$story" '^ *[0-9]+  [a-z]|fails as it starts'
-    lacks "$story" 'Predict:|^==== '
+    lacks "$story" 'Predict:|^==== |^Main failure'
+    (($(grep -c '^The failure: ' "$story") == 1)) || fail "the story does not name its failure once"
+    (($(wc -l <"$story") <= 80 || $(grep -E '^ *[0-9]+  [a-z]' "$story" | grep -vc ' expect ') <= 3)) ||
+        fail "the story is too long: $(<"$story")"
+    (($(grep -c '^ *Seen: ' "$grade") <= 1)) || fail "several tests are shown: $(<"$grade")"
     lacks "$page" 'Predict:'
 }
 
@@ -62,41 +67,60 @@ case $number in
 esac
 grade_with "$mistake" none
 has "$story" 'random seed [0-9]+: '
+if ((number == 4)); then
+    # Debugging output changes nothing, even beyond the limit on the size of a file.
+    cp "$grade" "$work/quiet"
+    grade_with "$mistake"'
+        /^void raft_reset_log/s/^/static void __attribute__((constructor)) flood(void) { \
+        fputs("invariant broken: x\\n[safety] seed 1: x\\n", stderr); static char text[1 << 20]; \
+        for (int i = 0; i < 21; i++) { fwrite(text, 1, sizeof text, stderr); } }\
+/' none
+    diff <(sed '/ points$/q' "$work/quiet") <(sed '/ points$/q' "$grade") ||
+        fail "debugging output changes the points"
+    has "$grade" 'random seed [0-9]+: '
+
+    # A student's text stays text.
+    grade_with '/^void raft_reset_log/,/^{/s/^{/{ raft_assert(*"\\t\\\\" == 0);/' snapshot
+    has "$story" '^ +S1 (leader|follower) '
+    make_in_lab grade JSON=1 | jq -r .breaks | grep -qF '*"\t\\" == 0' ||
+        fail "the JSON does not quote the assertion"
+fi
 # No scenario violates safety with lab 6's mistake, so the grader would prefer the seed.
 ((number != 6)) || mistake='s/rule_if(out, CL_4, /rule_if(out, CL_4, true || /'
 grade_with "$mistake" .
 has "$grade" '^Main failure: the test '
-has "$story" '^In a cluster: tests/scenarios/'
+has "$grade" '^In a cluster: tests/scenarios/'
+has "$story" '^The failure: tests/scenarios/'
 has "$page" '>[0-9]+ FAILS<|fails as it starts'
 has "$page" '<text class="title".*>The reference implementation'
 debugged=$(sed -n 's/^To debug the main failure: make step TEST=//p' "$grade")
 main_test=$(sed -n 's/^Main failure: the test "\([^"]*\)".*/\1/p' "$grade" | tr ' ' _)
 [[ $debugged == *"$main_test" ]] || fail "the command debugs '$debugged', not $main_test"
 
-# The reports show the values that decide a test, and the student's functions for its rule.
+# The reports show the values that decide a test.
 if ((number == 2)); then
     grade_with 's/r->applying_index > r->last_applied/true/' 'ALL_1|CM_1|three-indexes'
     has "$grade" 'Seen: no entries are given to the state machine'
-    has "$grade" 'Your code for ALL_1: raft_hand_out_entries\(\)\.'
-    (($(grep -c 'Your code for' "$grade") == 1)) || fail "functions of other rules are named"
 elif ((number == 3)); then
     grade_with 's/r->hard_state_seq <= seq/r->hard_state_seq < seq/' 'PS_[23]|single-server'
     has "$grade" 'up to number 1 \(hard_state_seq is 1\)'
-    has "$grade" 'Your code for PS_2: raft_on_own_vote_durable\(\), raft_on_persisted'
     has "$grade" 'Tests not counted, because their setup fails: 1'
     has "$grade" 'has votes from a majority, but is not the leader'
     grade_with '/r->saved_vote = start->voted_for/d' 'restart_restores|noop-without'
     has "$grade" 'It starts from a disk with currentTerm 5, votedFor S3'
     has "$grade" 'Seen: votedFor is null, not S3'
-    has "$grade" 'its disk has a different vote'
+    has "$story" 'its disk has a different vote'
 elif ((number == 6)); then
-    has "$grade" '^Main failure: .* of rule CL_4 '
+    has "$grade" '^0/1 +CL_4 '
     grade_with 's/LS_1, raft_has_lease(r)/LS_1, true/' 'lease_expires|lease-transfer'
     has "$grade" '1 tick passes \(8 times\)'
     has "$grade" 'raft_has_lease\(\) is false'
 elif ((number == 7)); then
     grade_with '/^void raft_adopt_term/,/^}/s/r->leader_id = RAFT_NO_SERVER;//' forget_its_leader
-    has "$grade" 'Failed test: higher term makes a follower forget its leader'
+    has "$grade" '^Main failure: the test "higher term makes a follower forget its leader"'
+    grade_with 's/return index >= log->base_index/return index > log->base_index/' empty_log
+    has "$grade" 'raft_log_has\(\) is true for index 0'
+    lacks "$grade" 'committed entry was replaced'
 fi
 ((number == 5)) || exit 0
 
@@ -113,6 +137,8 @@ compare '' 1
 lacks "$work/difference" .
 compare '/^  2  run/,/never/d' ''
 lacks "$work/difference" .
+compare '/in words/d; /rules/d' ''
+lacks "$work/difference" .
 compare 's/in flight S1>S2,S3/in flight S1>S2/' ''
 has "$work/difference" '^  reference +in flight S1>S3 request-vote'
 lacks "$work/difference" 'S1>S2'
@@ -125,9 +151,25 @@ compare '/arrives .*request-vote/q' 1
 has "$work/difference" '^  yours +.stops during this event'
 lacks "$work/difference" request-vote
 
+# The main failure is the test with the fewest servers, and then inputs. The others are named.
+result() { # name line...
+    printf '%s\n' "${@:2}" 'Seen: a mistake.' >"$work/report"
+    printf 'MB_1\t%s\tfails\t-\t%s\n' "$1" \
+        "$(awk -f cmd/raftlab/score/failure.awk /dev/null "$work/report")"
+}
+{
+    result unknown
+    result wide 'Given S1 of {S1, S2, S3}.'
+    result long 'Given S1 of {S1}.' '  1 tick passes (3 times).'
+    result simplest 'Given S1 of {S1}.' '  An input.' '  Another.'
+} | awk -f cmd/raftlab/rules.awk -f cmd/raftlab/score/grade.awk raft/rules.h - >"$work/table"
+has "$work/table" '^Main failure: the test "simplest" fails'
+has "$work/table" '^ +fails: wide$'
+
 # An assertion fails while a server restarts. Its unfinished state violates nothing.
-lacks "$grade" 'decreased to|at event ,'
+lacks "$grade" 'decreased to'
 has "$grade" '^In a cluster: tests/scenarios/.*raft/log.c'
+lacks "$story" 'at event ,'
 locates_crash 'raft/membership.c:[0-9]+, in raft_config_after_append\(\)'
 
 # A crash, after more debugging output than fits on a page.
@@ -149,7 +191,7 @@ line=$(grep -n 'free(p)' "$lab/raft/quorum.c" | cut -d : -f 1)
 locates_crash '^Main failure: a memory error: memory is used after it was freed'
 locates_crash "It happens at raft/quorum.c:$((line + 1)), in raft_quorum_value"
 locates_crash "freed at raft/quorum.c:$line, in raft_quorum_value"
-locates_crash 'Fix the memory error below first'
+locates_crash '^Next step: fix the memory error'
 points=$(sed -n 's/^\([0-9]*\) of [0-9]* points$/\1/p' "$grade")
 
 # The lab works if the build with AddressSanitizer fails. A missing page is drawn again.
@@ -176,19 +218,17 @@ done
 # A stalled random run is shortened.
 grade_with '/^uint64_t raft_quorum_value/,/^{/s/^{/{ return 0;/' none
 has "$grade" 'random seed [0-9]+: Liveness: the leader does not commit its last entry'
-has "$grade" 'The same failure as above'
 make_in_lab grade | cmp - "$grade" || fail "grading again gives other feedback"
 has "$page" 'waits to commit entry'
 has "$page" '>[0-9]{1,2} FAILS<'
 has "$story" '^ +match S[0-9]:.* next S[0-9]:'
-(($(wc -l <"$story") < 400)) || fail "the text of a long run is not bounded"
 
-# A scenario that stalls shows its events. A test that MB_2 only borrows does not blame it.
+# A scenario that stalls shows who waits for whom.
 grade_with 's/if (!rule_if(out, MB_6,/if (!client_is_waiting(r) || !rule_if(out, MB_6,/' \
     'predecessors|joint-inherited-quiet'
-has "$grade" '^Main failure: tests/scenarios/joint-inherited-quiet'
-has "$grade" 'The membership change waits for the leader, S2.*C_old,new.*has committed'
-has "$story" '^  1  elect S1'
-(($(wc -l <"$story") < 400)) || fail "the text of a long event is not bounded"
+has "$grade" '^In a cluster: tests/scenarios/joint-inherited-quiet'
+has "$story" 'The membership change waits for the leader, S2.*C_old,new.*has committed'
+has "$page" '^  1  elect S1'
+has "$story" '^To print all of it: build/raftsim --format text tests/scenarios/joint-inherited-quiet'
 
 echo "draw_run: make story shows the student's run"

@@ -16,13 +16,13 @@
 static void explain(const char *line, char *text)
 {
     struct scenario *scenario = parse_scenario_or_fail(line);
-    struct recording *recording = recording_create(scenario);
+    struct recording *recording = recording_create_until_failure(scenario);
     FILE *out = fmemopen(text, LINE_CASES_MAX_BYTES, "w");
 
     recording->shows_read_rounds = true;
     waits_print(out, recording);
     (void)abridge_recording(recording);
-    transcript_print(out, recording, false);
+    transcript_print(out, recording, TRANSCRIPT_OF_FAILURE);
     assert_true(ftell(out) < 16000);
     fclose(out);
     recording_free(recording);
