@@ -144,7 +144,7 @@ END {
     for (at = 1; at <= last[ours] && at <= last[right]; at++) {
         if (only_in(ours, right, 1) state_only_in(ours, right) != "" ||
             only_in(right, ours, 1) state_only_in(right, ours) != "") {
-            print "The first difference from the reference implementation is at event " at ", " name[at] ":"
+            print "The first difference from the reference implementation shows at the end of event " at ", " name[at] ":"
             print_side("  yours       ", ours, right)
             print_side("  reference   ", right, ours)
             break

@@ -169,7 +169,7 @@ has "$work/table" '^ +fails: wide$'
 # An assertion fails while a server restarts. Its unfinished state violates nothing.
 lacks "$grade" 'decreased to'
 has "$grade" '^In a cluster: tests/scenarios/.*raft/log.c'
-lacks "$story" 'at event ,'
+lacks "$story" 'of event ,'
 locates_crash 'raft/membership.c:[0-9]+, in raft_config_after_append\(\)'
 
 # A crash, after more debugging output than fits on a page.
