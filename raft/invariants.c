@@ -8,8 +8,14 @@
  * (cmd/raftsim/cluster/checker.h). */
 #include "raft/internal.h"
 
-/* These two functions repeat raft_log_term_at() and raft_log_has(), which
- * students write in lab 7. A mistake there must not pass for a lost entry. */
+/* These three functions repeat raft_log_last_index(), raft_log_term_at() and
+ * raft_log_has(), which students write in lab 7. A mistake there must not pass
+ * for a lost entry. */
+static raft_index stored_last_index(const struct raft_log *log)
+{
+    return log->base_index + log->count;
+}
+
 static raft_term stored_term(const struct raft_log *log, raft_index index)
 {
     return index == log->base_index ? log->base_term
@@ -19,13 +25,13 @@ static raft_term stored_term(const struct raft_log *log, raft_index index)
 static bool is_stored(const struct raft_log *log, raft_index index,
                       raft_term term)
 {
-    return index >= log->base_index && index <= log->base_index + log->count &&
+    return index >= log->base_index && index <= stored_last_index(log) &&
            stored_term(log, index) == term;
 }
 
 struct raft_state_before raft_capture_state(const struct raft *r)
 {
-    const raft_index last_index = r->log.base_index + r->log.count;
+    const raft_index last_index = stored_last_index(&r->log);
 
     return (struct raft_state_before){
         .role = r->role,
@@ -41,7 +47,7 @@ struct raft_state_before raft_capture_state(const struct raft *r)
 
 static void check_state(const struct raft *r)
 {
-    const raft_index last_index = raft_log_last_index(&r->log);
+    const raft_index last_index = stored_last_index(&r->log);
 
     raft_assert_or(r->last_applied <= r->applying_index,
                    "last_applied must not exceed applying_index");
@@ -51,7 +57,7 @@ static void check_state(const struct raft *r)
                    "commit_index is past the end of the log");
     raft_assert_or(r->durable_index <= last_index,
                    "durable_index is past the end of the log");
-    raft_assert_or(raft_log_last_term(&r->log) <= r->current_term,
+    raft_assert_or(stored_term(&r->log, last_index) <= r->current_term,
                    "the last log entry's term is greater than current_term");
     raft_assert_or(r->persisted_seq <= r->last_write_seq,
                    "storage reported the completion of a disk write that was "
@@ -89,7 +95,7 @@ static void check_snapshot(const struct raft *r)
  * log. */
 static void check_leader(const struct raft *r)
 {
-    const raft_index last_index = raft_log_last_index(&r->log);
+    const raft_index last_index = stored_last_index(&r->log);
 
     for (size_t slot = 0; slot < r->config.member_count; slot++) {
         raft_assert_or(r->match_index[slot] <= last_index,

@@ -37,7 +37,7 @@ static size_t position_of(const struct raft_log *log, raft_index index)
 {
     raft_assert_or(index > log->base_index,
                    "tried to read a log entry that has been compacted");
-    raft_assert_or(index <= raft_log_last_index(log),
+    raft_assert_or(index <= log->base_index + log->count,
                    "tried to read an entry beyond the end of the log");
     return (size_t)(index - log->base_index - 1);
 }
