@@ -335,8 +335,12 @@ void checker_see_members(struct checker *checker, size_t server_index,
 {
     const raft_index index = raft_config_of(core)->index;
 
-    if (!has_config_at(core, index) ||
-        index < last_config_index(&out->append)) {
+    if (!has_config_at(core, index)) {
+        checker_fail(checker, "Sec6:MB.1",
+                     "S%llu uses the configuration from entry %llu, but its "
+                     "log has no configuration at that index",
+                     (ull)checker->servers[server_index].id, (ull)index);
+    } else if (index < last_config_index(&out->append)) {
         checker_fail(checker, "Sec6:MB.1",
                      "S%llu uses the configuration from entry %llu, which is "
                      "not the latest one in its log",

@@ -101,17 +101,15 @@ const char *checker_missing_on_disk(const struct sim_disk *disk,
     }
     if ((is_reply(m) || vote != RAFT_NO_SERVER) &&
         disk->current_term < m->term) {
-        return "the message carries a term that was not yet on the sender's "
-               "disk";
+        return "the message carries a term that is not on the sender's disk";
     }
     if (vote != RAFT_NO_SERVER && disk->voted_for != vote) {
-        return "the sender had not yet saved its vote to disk";
+        return "the sender has not saved its vote to disk";
     }
     if (m->type == RAFT_APPEND_ENTRIES_RESULT &&
         m->append_entries_result.success &&
         !acknowledged_is_on_disk(disk, core, m)) {
-        return "the sender acknowledged entries that it had not yet saved to "
-               "disk";
+        return "the sender acknowledged entries that it has not saved to disk";
     }
     if (m->type == RAFT_INSTALL_SNAPSHOT_RESULT &&
         m->install_snapshot_result.installed &&
@@ -119,8 +117,8 @@ const char *checker_missing_on_disk(const struct sim_disk *disk,
             disk->snapshot.meta.last_index &&
         m->install_snapshot_result.last_included_index >
             sim_disk_last_index(disk)) {
-        return "the sender acknowledged a snapshot that it had not yet saved "
-               "to disk";
+        return "the sender acknowledged a snapshot that it has not saved to "
+               "disk";
     }
     return NULL;
 }
@@ -203,7 +201,7 @@ void checker_send(struct checker *checker, size_t server_index,
 
         if (missing != NULL) {
             checker_fail(checker, "Fig2:PS.1",
-                         "S%llu sent a message to S%llu too early: %s",
+                         "S%llu sent a message to S%llu, but %s",
                          (ull)message->from, (ull)message->to, missing);
         }
     }

@@ -234,10 +234,16 @@ size_t abridge_recording(struct recording *recording)
 
         drop_middle(&a, event);
         /* In a short run, even a tick without effect is there for a reason. */
-        event->is_hidden =
-            !erase_dropped(&a, event) && i + 1 < recording->event_count &&
+        const bool is_idle =
+            !erase_dropped(&a, event) &&
             recording->event_count > MAX_CHOSEN_EVENTS &&
             (only_passes_time(event) || handles_chosen_messages(event));
+        /* An ignored failure would look like an expectation that holds. */
+        const bool is_unchecked = event->event->verb == SCENARIO_EXPECT &&
+                                  recording->scenario->continues_on_failure;
+
+        event->is_hidden =
+            (is_idle || is_unchecked) && i + 1 < recording->event_count;
     }
     return hide_beginning(recording);
 }

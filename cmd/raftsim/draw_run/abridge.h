@@ -7,8 +7,9 @@
 #include "cmd/raftsim/recording/recording.h"
 
 /* Removes the heartbeats and repeated messages that change nothing, and the
- * middle of each long event. Hides the events in which nothing is left, and
- * the beginning of a long run. Returns the number of events in that beginning.
+ * middle of each long event. Hides the events in which nothing is left, the
+ * `expect` lines of a run that ignores their failures, and the beginning of a
+ * long run. Returns the number of events in that beginning.
  *
  * Afterwards, the recording is good only for a transcript or an SVG diagram. */
 size_t abridge_recording(struct recording *recording);
