@@ -64,6 +64,12 @@ for other in membership-1.c backup/membership.c raft/membership.c; do
 done
 hand_in membership.c 'membership-driver.c=void finish(void); int main(void) { if (begin(1)) { } }'
 takes membership.c
+hand_in membership.c 'membership-driver.c=/* Inputs for finish(). */\nstatic int terms[] = {1};'
+takes membership.c
+hand_in membership.c 'membership-driver.c=// void finish(void) {}\n/** void begin(void)\n{} **/'
+takes membership.c
+hand_in membership.c 'membership-2.c=/* http://x */ void finish(int a /* (b) */) // ends (Fig 2)\n{\n}'
+refuses 'could be membership.c'
 hand_in membership.c=same 'copy/membership.c=same\r'
 takes same
 hand_in "${handout[@]}" a/raft/membership.c a/backup/membership.c
