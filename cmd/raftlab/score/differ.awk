@@ -5,7 +5,8 @@
 #
 #   awk -v stops=1 -f rules.awk -f differ.awk raft/rules.h STUDENT REFERENCE
 #
-# `stops` is set if a crash or a violation may have cut the student's last event short.
+# `stops` is set if the student's run ends in a crash or a violation. Its last event is then
+# not compared, because the story shows that event only up to the failure.
 
 BEGIN {
     ours = ARGV[2]
@@ -55,10 +56,7 @@ function end_line()
     gsub(/ +/, " ", pending)
     if (pending ~ /^S[0-9] /) {
         changed[run, number, substr(pending, 2, 1)] = pending
-        is_complete[run, number] = 1
-    } else if (pending ~ /^(rules|why) /) {
-        is_complete[run, number] = 1
-    } else if (pending != "" && pending !~ /^in words /) {
+    } else if (pending != "" && pending !~ /^(in words|rules|why) /) {
         add_each(pending)
     }
     pending = ""
@@ -99,8 +97,6 @@ function state_of(one, id)
     return state[one, id]
 }
 
-function is_cut_short() { return stops && at == last[ours] && !((ours, at) in is_complete) }
-
 # Returns the lines of a server's state that one run has and the other lacks.
 function parts_only_in(one, other, id,    parts, n, i, found)
 {
@@ -116,7 +112,7 @@ function parts_only_in(one, other, id,    parts, n, i, found)
 # The same, for the first server whose state differs after event `at`.
 function state_only_in(one, other,    id)
 {
-    for (id = 1; id <= 9 && !is_cut_short(); id++) {
+    for (id = 1; id <= 9; id++) {
         if (state_of(one, id) != state_of(other, id)) {
             return parts_only_in(one, other, id)
         }
@@ -127,9 +123,6 @@ function state_only_in(one, other,    id)
 function print_side(head, one, other,    text, line, n, i)
 {
     text = only_in(one, other, 3) state_only_in(one, other)
-    if (one == ours && is_cut_short()) {
-        text = text "(stops during this event)\n"
-    }
     if (text == "") {
         text = "(lacks what is shown " (one == ours ? "below" : "above") ")\n"
     }
@@ -141,7 +134,7 @@ function print_side(head, one, other,    text, line, n, i)
 
 END {
     end_line()
-    for (at = 1; at <= last[ours] && at <= last[right]; at++) {
+    for (at = 1; at <= last[ours] - (stops ? 1 : 0) && at <= last[right]; at++) {
         if (only_in(ours, right, 1) state_only_in(ours, right) != "" ||
             only_in(right, ours, 1) state_only_in(right, ours) != "") {
             print "The first difference from the reference implementation shows at the end of event " at ", " name[at] ":"

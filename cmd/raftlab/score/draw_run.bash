@@ -27,7 +27,7 @@ without_questions() { # scenario
 }
 
 # Plays the run on the student's Raft. Leaves its diagram, its transcript, who waits for
-# whom, and the end of the student's own output in $work.
+# whom, and the last lines that it printed in $work.
 record_run() {
     local fails_at_end=''
     : >"$work/run.txt"
@@ -44,8 +44,8 @@ record_run() {
         tail -c 4000 | printable |
         awk '
             /grade\.sh: line / { next } # the notice of bash that the program has crashed
-            !/: runtime error: / || !seen[$0]++' | tail -n 40 >"$work/printed"
-    [[ $class =~ liveness|expectation && -s $work/waits.txt ]] || return 0
+            !/: runtime error: / || !seen[$0]++' | tail -n 10 >"$work/printed"
+    [[ $class == '[liveness]' && -s $work/waits.txt ]] || return 0
     {
         echo 'Who waits for whom at the end of your run:'
         sed 's/^/  /' "$work/waits.txt"
@@ -139,7 +139,7 @@ END
     echo '</header><nav>'
     ! grep -q 'class="number fails"' "$work/run.svg" || echo '<a href="#fails">The failing event</a>'
     echo '<a href="#text">Your run as text</a>'
-    [[ ! -s $work/printed ]] || echo '<a href="#printed">Your output</a>'
+    [[ ! -s $work/printed ]] || echo '<a href="#printed">Printed lines</a>'
     [[ ! -s $work/reference.svg ]] || echo '<a href="#reference">The reference implementation</a>'
     print_note
     echo '</nav><div id="run" tabindex="0">'
@@ -147,7 +147,7 @@ END
     echo '</div></main><h2 id="text">Your run as text</h2>'
     print_preformatted "$work/run.txt"
     if [[ -s $work/printed ]]; then
-        echo '<h2 id="printed">The end of your output</h2>'
+        echo '<h2 id="printed">The last lines that this run printed</h2>'
         print_preformatted "$work/printed"
     fi
     [[ -s $work/reference.svg ]] || return 0
@@ -159,7 +159,7 @@ END
 
 print_summary() {
     local part
-    [[ ! -s $work/printed ]] || printf '\nThe end of your output:\n%s\n' "$(tail -n 10 "$work/printed")"
+    [[ ! -s $work/printed ]] || printf '\nThe last lines that this run printed:\n%s\n' "$(<"$work/printed")"
     for part in first-difference waits failure; do
         [[ ! -s $work/$part ]] || { echo && cat "$work/$part"; }
     done
@@ -190,7 +190,8 @@ print_text() {
 
 draw_run() {
     if [[ -z $breaks ]]; then
-        echo 'No simulated run fails, so there is nothing to draw.' >"$B/story.txt"
+        echo 'No simulated run fails, so there is nothing to draw. For the unit tests, run make grade.' \
+            >"$B/story.txt"
         return
     fi
     record_run

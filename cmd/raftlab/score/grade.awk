@@ -86,10 +86,7 @@ function judge_all(file,    what)
     }
 }
 
-BEGIN {
-    FS = OFS = "\t"
-    MAX_NAMES = 3 # of failed tests under one row
-}
+BEGIN { FS = OFS = "\t" }
 
 FILENAME == "lab.txt" {
     if ($0 ~ /^lab /) {
@@ -249,11 +246,8 @@ function print_table_row(tag,    margin, i)
     if (ignored[tag]) {
         print margin "Tests not counted, because their setup fails: " ignored[tag] "."
     }
-    for (i = 1; i <= name_count[tag] && i <= MAX_NAMES; i++) {
+    for (i = 1; i <= name_count[tag]; i++) {
         print "       " named[tag, i]
-    }
-    if (name_count[tag] > MAX_NAMES) {
-        print "       and " name_count[tag] - MAX_NAMES " more"
     }
     # The run below the table explains the other rows, and usually the safety violation.
     if (point[tag] < of[tag] && (tag in said) &&
@@ -330,12 +324,13 @@ END {
         # tests failed too, do not punish the student twice.
         if (!(substr(mark, RSTART + 5, RLENGTH - 5) in failed)) {
             failed["marks"] = "each_rule_is_named"
-            said["marks"] = "A rule() annotation is missing or misplaced: " mark
+            said["marks"] = "A rule() annotation is missing or misplaced, in a test whose " \
+                "behavior is correct. The first such case: " mark
             break
         }
     }
-    add_row("safety", 3, "Safety (Figure 3): no committed entry is lost, no " \
-        "term has two leaders, and reads and writes are linearizable.")
+    add_row("safety", 3, "Safety: no simulated run violates Figure 3, " \
+        "linearizability, or a rule that they depend on.")
     add_row("progress", 2, "Liveness: the cluster elects leaders, commits and responds.")
     add_row("stories", 1, "All scenarios run as expected.")
     add_row("marks", 1, "Each rule is annotated with rule() or rule_if().")

@@ -52,6 +52,7 @@ grade_with() { # sed-script pattern
     (($(grep -c '^The failure: ' "$story") == 1)) || fail "the story does not name its failure once"
     (($(wc -l <"$story") <= 80 || $(grep -E '^ *[0-9]+  [a-z]' "$story" | grep -vc ' expect ') <= 3)) ||
         fail "the story is too long: $(<"$story")"
+    ! grep -q '^To print all of it: .* --go-on tests/' "$story" || lacks "$story" '^ *[0-9]+  expect '
     (($(grep -c '^ *Seen: ' "$grade") <= 1)) || fail "several tests are shown: $(<"$grade")"
     lacks "$page" 'Predict:'
 }
@@ -121,6 +122,12 @@ elif ((number == 7)); then
     grade_with 's/return index >= log->base_index/return index > log->base_index/' empty_log
     has "$grade" 'raft_log_has\(\) is true for index 0'
     lacks "$grade" 'committed entry was replaced'
+    # The story and the assertions see the real log, whatever raft_log_last_index() says.
+    grade_with 's/return log->base_index + log->count;/return log->count;/' fig12-snapshot
+    lacks "$grade" 'commit_index is past the end'
+    has "$story" '^ +S[0-9] .* snapshot=[0-9]+ log='
+    grade_with 's/return log->base_index + log->count;/return log->base_index + log->count + 1;/' fig7-f
+    has "$story" '^ +S3 follower .* log=1,1,1,2,2,2,3,3,3,3,3$'
 fi
 ((number == 5)) || exit 0
 
@@ -148,8 +155,9 @@ lacks "$work/difference" term=
 compare '/ match S1/d' ''
 has "$work/difference" '^  yours +.lacks what is shown below'
 compare '/arrives .*request-vote/q' 1
-has "$work/difference" '^  yours +.stops during this event'
-lacks "$work/difference" request-vote
+lacks "$work/difference" .
+compare 's/in flight S1>S2,S3/in flight S1>S2/' 1
+has "$work/difference" 'of event 1,'
 
 # The main failure is the test with the fewest servers, and then inputs. The others are named.
 result() { # name line...
@@ -164,7 +172,7 @@ result() { # name line...
     result simplest 'Given S1 of {S1}.' '  An input.' '  Another.'
 } | awk -f cmd/raftlab/rules.awk -f cmd/raftlab/score/grade.awk raft/rules.h - >"$work/table"
 has "$work/table" '^Main failure: the test "simplest" fails'
-has "$work/table" '^ +fails: wide$'
+(($(grep -c '^ *fails: ' "$work/table") == 4)) || fail "not every failed test is named"
 
 # An assertion fails while a server restarts. Its unfinished state violates nothing.
 lacks "$grade" 'decreased to'
