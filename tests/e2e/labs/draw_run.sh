@@ -110,7 +110,8 @@ elif ((number == 3)); then
     grade_with '/r->saved_vote = start->voted_for/d' 'restart_restores|noop-without'
     has "$grade" 'It starts from a disk with currentTerm 5, votedFor S3'
     has "$grade" 'Seen: votedFor is null, not S3'
-    has "$story" 'its disk has a different vote'
+    has "$story" '^ +S1 follower +term=1 vote=none '
+    lacks "$story" '^The first difference'
 elif ((number == 6)); then
     has "$grade" '^0/1 +CL_4 '
     grade_with 's/LS_1, raft_has_lease(r)/LS_1, true/' 'lease_expires|lease-transfer'
