@@ -126,9 +126,8 @@ elif ((number == 7)); then
     # The story and the assertions see the real log, whatever raft_log_last_index() says.
     grade_with 's/return log->base_index + log->count;/return log->count;/' fig12-snapshot
     lacks "$grade" 'commit_index is past the end'
-    has "$story" '^ +S[0-9] .* snapshot=[0-9]+ log='
-    grade_with 's/return log->base_index + log->count;/return log->base_index + log->count + 1;/' fig7-f
-    has "$story" '^ +S3 follower .* log=1,1,1,2,2,2,3,3,3,3,3$'
+    "$lab/build/lab/draw-run" tests/scenarios/fig13-install.raft "$work"
+    has "$work/run.txt" '^ +S1 leader .* log=\(3\)1 durable=3'
 fi
 ((number == 5)) || exit 0
 
