@@ -67,10 +67,10 @@ grade() { # lab; sets `report`
     report=$(quick_make -C "$1" grade 2>&1) || fail "make grade: $report"
 }
 
-# An unsolved lab fails its tests, and the report must show each test's failure message.
+# An unsolved lab fails its tests, and the report must show the main failure's message.
 check_reasons() { # lab
     grade "$1"
-    [[ $report == *'no such message is sent'* && $report != *'fail_msg('* ]] ||
+    [[ $report == *'Seen: currentTerm is 4, not 5'* && $report != *'fail_msg('* ]] ||
         fail "the grader does not say why a test failed: $report"
 }
 
