@@ -91,7 +91,7 @@ export CC=cc
 deps() { # package manager, its expected arguments, arguments of `deps.sh install`
     machine=$root/$1
     mkdir "$machine"
-    ln -s "$(command -v sh)" "$(command -v bash)" "$(command -v cat)" "$machine"
+    ln -s "$(command -v sh)" "$(command -v bash)" "$(command -v cat)" "$(command -v env)" "$machine"
     echo 'echo 0' >"$machine/id"
     echo "cat >/dev/null; test -e '$machine/arguments'" >"$machine/cc"
     echo "echo \"\$*\" >'$machine/arguments'" >"$machine/$1"
