@@ -33,9 +33,9 @@ locates_crash() { # pattern
     fi
 }
 
-# Grades the solution with one mistake. Of the tests and scenarios in lab.txt, it keeps the
-# first test and those that match the pattern. Without scenarios, a random run fails.
-grade_with() { # sed-script pattern
+# Puts the solution with one mistake in the lab. Of the tests and scenarios in lab.txt, it
+# keeps the first test and those that match the pattern. Without scenarios, a random run fails.
+plant() { # sed-script pattern
     local file
     for file in $files; do
         { printf '#include <%s.h>\n' stdio stdlib && sed "$1" "$file"; } |
@@ -43,6 +43,11 @@ grade_with() { # sed-script pattern
         cmp -s "$work/edited" "$lab/$file" || cp "$work/edited" "$lab/$file"
     done
     awk -v kept="$2" '!/^(test|story) / || !count++ || $0 ~ kept' "$work/lab.txt" >"$lab/lab.txt"
+}
+
+# Plants a mistake, and checks what all grades and stories have in common.
+grade_with() { # sed-script pattern
+    plant "$@"
     make_in_lab grade >"$grade"
     make_in_lab story >"$story"
     [[ $(tail -n 1 "$grade") =~ ^'Next step: '(run make story|fix the m) ]] || fail "no next step: $(<"$grade")"
@@ -79,6 +84,16 @@ if ((number == 4)); then
     diff <(sed '/ points$/q' "$work/quiet") <(sed '/ points$/q' "$grade") ||
         fail "debugging output changes the points"
     has "$grade" 'random seed [0-9]+: '
+
+    # A search without a verdict earns no points. There is a grade only if a scenario
+    # has crashed too.
+    aborts='/^void raft_reset_log/s/^/static void __attribute__((constructor)) f(void) { abort(); } /'
+    plant "$aborts" none
+    ! make_in_lab grade JSON=1 &>"$grade" || fail "a search without a verdict is graded: $(<"$grade")"
+    has "$grade" '^error: the randomized simulations gave no result'
+    plant "$aborts" fig13-install
+    make_in_lab grade JSON=1 >"$grade"
+    has "$grade" '^."lab":4,"points":0,'
 
     # A student's text stays text.
     grade_with '/^void raft_reset_log/,/^{/s/^{/{ raft_assert(*"\\t\\\\" == 0);/' snapshot
