@@ -45,6 +45,17 @@ plant() { # sed-script pattern
     awk -v kept="$2" '!/^(test|story) / || !count++ || $0 ~ kept' "$work/lab.txt" >"$lab/lab.txt"
 }
 
+# Grades the lab as if raftsim exited with this status whenever it is given the option.
+grade_if_raftsim_exits() { # option status
+    make_in_lab grade-ready
+    mv "$lab/build/raftsim" "$lab/build/raftsim.real"
+    printf '#!/bin/sh\ncase " $* " in *" %s "*) exit %s ;; esac\nexec "$0.real" "$@"\n' "$1" "$2" \
+        >"$lab/build/raftsim"
+    chmod +x "$lab/build/raftsim"
+    make_in_lab grade JSON=1 &>"$grade" || true
+    mv "$lab/build/raftsim.real" "$lab/build/raftsim"
+}
+
 # Plants a mistake, and checks what all grades and stories have in common.
 grade_with() { # sed-script pattern
     plant "$@"
@@ -85,13 +96,19 @@ if ((number == 4)); then
         fail "debugging output changes the points"
     has "$grade" 'random seed [0-9]+: '
 
-    # A search without a verdict earns no points. There is a grade only if a scenario
-    # has crashed too.
-    aborts='/^void raft_reset_log/s/^/static void __attribute__((constructor)) f(void) { abort(); } /'
-    plant "$aborts" none
-    ! make_in_lab grade JSON=1 &>"$grade" || fail "a search without a verdict is graded: $(<"$grade")"
+    # An endless loop in a scenario does not hide a violation in a random run.
+    plant 's/raft_log_has(&r->log, index, term);/(term > 0 \&\& index <= raft_log_last_index(\&r->log)) || !index;/' \
+        fig13-install
+    grade_if_raftsim_exits --check 152 # killed by SIGXCPU
+    has "$grade" '"rule":"safety",[^}]*"fail":."figure_3_holds'
+
+    # A search without a verdict gives no grade, even if a scenario has crashed too.
+    grade_if_raftsim_exits --classify 71
     has "$grade" '^error: the randomized simulations gave no result'
-    plant "$aborts" fig13-install
+    lacks "$grade" '"points"'
+
+    # But code that passes no test gets 0, even if it crashes before the search begins.
+    plant '/^void raft_reset_log/s/^/static void __attribute__((constructor)) f(void) { abort(); } /' none
     make_in_lab grade JSON=1 >"$grade"
     has "$grade" '^."lab":4,"points":0,'
 
@@ -138,6 +155,9 @@ elif ((number == 7)); then
     grade_with 's/return index >= log->base_index/return index > log->base_index/' empty_log
     has "$grade" 'raft_log_has\(\) is true for index 0'
     lacks "$grade" 'committed entry was replaced'
+    grade_with 's/term_at(log, raft_log_last_index(log))/term_at(log, log->base_index + (log->count > 0))/' \
+        _sn2_
+    has "$grade" 'Seen: raft_log_last_term\(\) is '
     # The story and the assertions see the real log, whatever raft_log_last_index() says.
     grade_with 's/return log->base_index + log->count;/return log->count;/' fig12-snapshot
     lacks "$grade" 'commit_index is past the end'
