@@ -31,7 +31,7 @@ HTTP_TEST(key_with_a_line_break_is_found_or_its_url_is_rejected, f)
     http_client_response_free(&reply);
 }
 
-/* civetweb rejects non-ASCII bytes up to version 1.16, where char is signed. */
+/* Up to version 1.16, civetweb rejects non-ASCII bytes if char is signed. */
 HTTP_TEST(unencoded_key_is_found_or_the_error_shows_its_encoding, f)
 {
     http_fixture_put(f, "Jörg", "v", 1, KV_TEXT);
