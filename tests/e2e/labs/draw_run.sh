@@ -49,8 +49,11 @@ plant() { # sed-script pattern
 grade_if_raftsim_exits() { # option status
     make_in_lab grade-ready
     mv "$lab/build/raftsim" "$lab/build/raftsim.real"
-    printf '#!/bin/sh\ncase " $* " in *" %s "*) exit %s ;; esac\nexec "$0.real" "$@"\n' "$1" "$2" \
-        >"$lab/build/raftsim"
+    cat >"$lab/build/raftsim" <<END
+#!/bin/sh
+case " \$* " in *" $1 "*) exit $2 ;; esac
+exec "\$0.real" "\$@"
+END
     chmod +x "$lab/build/raftsim"
     make_in_lab grade JSON=1 &>"$grade" || true
     mv "$lab/build/raftsim.real" "$lab/build/raftsim"
