@@ -239,9 +239,9 @@ static bool is_stale_refusal(const struct raft *r, size_t slot,
                              raft_index prev_log_index)
 {
     if (prev_log_index == 0 || prev_log_index > raft_log_last_index(&r->log)) {
-        /* Ignore an impossible rejection. A follower always accepts
-         * prev_log_index 0, and we never send a prev_log_index beyond the end
-         * of our log. */
+        /* This answers no request of our current term. Every log matches at
+         * prev_log_index 0, so a rejection has that value only if the request's
+         * term was old. And we never send one beyond the end of our log. */
         return true;
     }
     if (raft_progress_confirmed_since(r, slot, prev_log_index)) {
@@ -258,8 +258,8 @@ static bool is_stale_refusal(const struct raft *r, size_t slot,
  *
  * next_index normally stays above match_index, because the logs match up to
  * there. The exception is a rejection whose prev_log_index is at or below
- * match_index. The follower may have lost entries to disk damage, so next_index
- * may drop as low as 1. */
+ * match_index. It may just be late, but the follower may also have lost entries
+ * to disk damage, so next_index may drop as low as 1. */
 static void take_refusal(struct raft *r, size_t slot,
                          const struct raft_append_entries_result *result,
                          struct raft_effects *out)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT
  *
- * invariants.c - assertions that run after every raft_step(), even in release
- * builds (section 5.4.3, Figure 3).
+ * invariants.c - assertions that run whenever raft_step() has handled an input,
+ * even in release builds (section 5.4.3, Figure 3).
  *
  * A single server can check only part of the safety properties of Figure 3. The
  * simulator sees all servers and checks the rest
@@ -102,10 +102,10 @@ static void check_leader(const struct raft *r)
                        "match_index is past the end of the leader's log");
         raft_assert_or(r->next_index[slot] <= last_index + 1,
                        "next_index is above the leader's last log index + 1");
-        /* next_index must stay above match_index, but we can assert that only
-         * with options.lease. Without that option, the leader never resets
-         * match_index when a follower's disk loses entries, although next_index
-         * falls (see raft_progress_lost()). */
+        /* next_index is sure to stay above match_index only with options.lease.
+         * Without that option, a late rejection or a follower's loss of entries
+         * can lower next_index, while match_index stays as it is (see
+         * raft_progress_lost()). */
         if (r->config.members[slot].id != r->settings.id &&
             r->settings.options.lease) {
             raft_assert_or(r->match_index[slot] < r->next_index[slot],

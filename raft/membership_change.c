@@ -54,12 +54,12 @@ bool raft_is_changing(const struct raft *r)
  * must be complete and committed. The leader must also have committed an entry
  * from its own term.
  *
- * Neither condition is in the paper. The first is from dissertation 4.3, and
- * the second is a later correction (Ongaro, raft-dev mailing list, 2015).
- * Another server may hold an uncommitted configuration from an earlier leader.
- * That server could be elected by a majority that does not overlap with a
- * majority of our new configuration. Once we commit an entry from our own term,
- * that server's log is too old to win an election. */
+ * Neither condition is in the paper. The first is from dissertation 4.3. The
+ * second ensures that no server can still win with an uncommitted configuration
+ * from an earlier leader. The dissertation's single-server changes are unsafe
+ * without it (Ongaro, raft-dev mailing list, 2015). Here it is only a
+ * precaution: joint consensus is safe either way, because every change needs a
+ * majority of C_old. */
 static bool may_begin(const struct raft *r)
 {
     if (raft_is_changing(r) || r->config.index > r->commit_index) {
@@ -172,9 +172,8 @@ void raft_end_change(struct raft *r, enum raft_change_outcome outcome,
 }
 
 /* Abandons a membership change, by appending a configuration without the new,
- * non-voting servers (learners). Like any change of configuration, this must
- * wait until the leader has committed an entry from its own term; may_begin()
- * explains why. */
+ * non-voting servers (learners). This waits until the leader has committed an
+ * entry from its own term. As in may_begin(), that is only a precaution. */
 static void remove_learners(struct raft *r, struct raft_effects *out)
 {
     const struct raft_config config = raft_config_without_learners(&r->config);

@@ -33,7 +33,8 @@ static raft_write_seq write_needed_by_answer(const struct raft *r,
 /* Returns the sequence number of the disk write that must complete before a
  * message is sent, or 0 if the message need not wait.
  *
- * A pre-vote request need not wait, because it changes no persistent state.
+ * A pre-vote request promises nothing, so it need not wait, even if the term
+ * that it carries is not saved yet.
  *
  * A leader's requests never wait, so it may send entries before they are on its
  * own disk. That is safe, because its own copy counts toward a majority only

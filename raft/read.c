@@ -91,7 +91,7 @@ static bool may_answer(struct raft *r, struct raft_pending_read *read,
         read->read_index = r->commit_index;
     }
     /* Wait until a majority answers the heartbeats sent for this read. If
-     * read->round is 0, none were needed: no other leader could exist when the
+     * read->round is 0, none were needed: no newer leader could exist when the
      * read arrived (see raft_has_lease()). */
     if (read->round > 0 &&
         !rule_if(out, CL_4, round_is_confirmed(r, read->round))) {

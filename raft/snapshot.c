@@ -53,19 +53,19 @@ static bool should_keep_entries_for(const struct raft *r, size_t slot)
     if (r->config.members[slot].id == r->settings.id ||
         r->peer[slot].ticks_silent >= r->settings.election_ticks_max ||
         match == 0 || match < r->log.base_index || match >= last) {
-        /* Holding back compaction would not help this member. One of these is
-         * true:
+        /* Keep nothing for this member. One of these is true:
          * - It is the leader itself.
          * - It has stopped replying.
          * - We do not know which entries it has.
-         * - It needs entries that we have already discarded.
+         * - It needs entries that we have already discarded. So a follower that
+         *   is still receiving a snapshot may need a second one.
          * - It already has every entry in the snapshot. */
         return false;
     }
     /* Keep the entries that this follower lacks, unless they are over twice the
      * snapshot's size; sending the snapshot is then much cheaper. The limit is
      * generous because a follower falls behind while it receives a snapshot,
-     * and should not need another at once. */
+     * and should be able to catch up from the log once it has installed it. */
     return raft_log_bytes_between(&r->log, match, last) +
                (last - match) * ENTRY_OVERHEAD_BYTES <=
            2 * r->snapshot.byte_count;
@@ -73,8 +73,8 @@ static bool should_keep_entries_for(const struct raft *r, size_t slot)
 
 /* Limits a compaction that would discard the entries up to index `through`.
  * Returns a lower index if a follower still needs some of those entries, and
- * otherwise `through`. Without this limit, a lagging follower could need one
- * snapshot after another, and never catch up. */
+ * otherwise `through`. This makes it less likely that a lagging follower needs
+ * one snapshot after another, and never catches up. */
 static raft_index keep_for_followers(const struct raft *r, raft_index through)
 {
     if (r->role != RAFT_LEADER || r->settings.options.keep_entries == 0) {

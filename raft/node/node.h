@@ -96,7 +96,7 @@ enum raft_error raft_node_persisted(struct raft_node *node, raft_write_seq seq);
  * state machine may be read.
  *
  * With RAFT_READ_CONSISTENT, the leader first confirms its leadership with
- * heartbeats. With RAFT_READ_LEASE, it skips them while it knows that no other
+ * heartbeats. With RAFT_READ_LEASE, it skips them while it knows that no newer
  * leader can be elected. */
 enum raft_error raft_node_read(struct raft_node *node, uint64_t read_id,
                                enum raft_read_level level);
