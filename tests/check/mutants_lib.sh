@@ -5,7 +5,7 @@
 
 # Prints the path of each mutant, in the order of their numbers.
 all_mutants() {
-    find tests/mutants -name 'm[0-9][0-9]-*.mut' | sort
+    printf '%s\n' tests/mutants/m[0-9][0-9]-*.mut tests/mutants/m[0-9][0-9][0-9]-*.mut
 }
 
 # Prints the paths of the mutants that plant bugs in the server rather than in the Raft

@@ -7,8 +7,9 @@
  * checked after each one.
  *
  * Next, the faults end for a majority of the servers, which must elect a leader
- * and make progress. Then the faults end for all servers. Finally, the history
- * of client operations is checked for linearizability.
+ * and make progress, in some runs under steady reads or writes. Then the faults
+ * end for all servers. Finally, the history of client operations is checked for
+ * linearizability.
  *
  * Some runs then repeat all of this with crashes that also damage disks. Some
  * others end with a failover on slow or hung disks. */
@@ -72,6 +73,8 @@
       "TimeoutNow messages that arrived after their transfer was aborted") \
     X(LEASES, \
       "leaders that were replaced while they held a read lease") \
+    X(STEADY_READS,       "ticks of recovery in which clients went on reading") \
+    X(STEADY_WRITES,      "ticks of recovery in which clients went on writing") \
     X(MAJORITIES, \
       "runs that kept working with a minority down or isolated") \
     X(OUTSIDERS_DOWN, \

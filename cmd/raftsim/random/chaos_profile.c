@@ -143,6 +143,17 @@ static void draw_leases(struct chaos *chaos)
     }
 }
 
+/* Decides what clients do while the cluster recovers. In about half of the runs
+ * they do nothing, because some bugs show only in an idle cluster. Like the
+ * choices about leases, these have a generator of their own. */
+static void draw_steady_clients(struct chaos *chaos)
+{
+    struct sim_random random = {.state = chaos->plan->seed << 32};
+
+    chaos->profile.steady_reads = sim_random_chance(&random, 300);
+    chaos->profile.steady_writes = sim_random_chance(&random, 300);
+}
+
 const char *chaos_level_name(enum chaos_level level)
 {
     static const char *const names[] = {"all", "members", "snapshots", "logs"};
@@ -208,4 +219,5 @@ void chaos_choose_profile(struct chaos *chaos)
     draw_size_cycle(chaos);
     keep_to_level(chaos);
     draw_leases(chaos);
+    draw_steady_clients(chaos);
 }
