@@ -142,7 +142,11 @@ static enum raft_error take_entries(struct raft *r,
     if (err != RAFT_OK) {
         return err; /* Memory ran out before anything in the log was changed. */
     }
-    if (rule_if(out, AE_3, first_new <= raft_log_last_index(&r->log))) {
+    /* The loop stopped because we lack an entry with this index and term. So if
+     * our log reaches that index, its entry there has a different term. */
+    const bool same_index_but_different_term =
+        first_new <= raft_log_last_index(&r->log);
+    if (rule_if(out, AE_3, same_index_but_different_term)) {
         truncate_from(r, first_new, out);
     }
     rule(out, AE_4);
@@ -186,8 +190,6 @@ enum raft_error raft_on_append_entries(struct raft *r,
                                        struct raft_effects *out)
 {
     const struct raft_append_entries *ae = &m->append_entries;
-    const raft_index last_new =
-        rule_limit(out, AE_5, ae->prev_log_index + ae->entry_count);
 
     if (rule_if(out, AE_1, m->term < r->current_term)) {
         refuse(r, m, out);
@@ -209,6 +211,8 @@ enum raft_error raft_on_append_entries(struct raft *r,
         /* Memory ran out. Send no reply; the leader will repeat its request. */
         return err;
     }
+    const raft_index last_new =
+        rule_limit(out, AE_5, ae->prev_log_index + ae->entry_count);
     const raft_index committed = raft_min(ae->leader_commit, last_new);
     if (rule_if(out, AE_5, committed > r->commit_index)) {
         r->commit_index = committed;

@@ -35,6 +35,7 @@ void raft_advance_leader_commit(struct raft *r, struct raft_effects *out)
         rule(out, PS_3);
         r->match_index[self] = r->durable_index;
     }
+    /* The highest index that a majority of the servers have stored. */
     const raft_index quorum_index =
         raft_quorum_value(&r->config, r->match_index);
     raft_index n = raft_log_last_index(&r->log);
@@ -65,12 +66,13 @@ enum { MAX_APPLY_BYTES = 4 << 20 };
  * a batch always has at least one entry. */
 void raft_hand_out_entries(struct raft *r, struct raft_effects *out)
 {
-    const uint32_t limit = r->settings.options.max_apply_entries;
     uint64_t count = r->commit_index - r->applying_index;
 
     if (count == 0 || r->applying_index > r->last_applied) {
         return;
     }
+    const uint32_t limit = r->settings.options.max_apply_entries;
+
     if (limit > 0) {
         count = raft_min(count, limit);
     }

@@ -246,11 +246,17 @@ static void finish(struct raft *r, bool committed, struct raft_effects *out)
 void raft_continue_change(struct raft *r, raft_index old_commit_index,
                           struct raft_effects *out)
 {
-    const bool committed = r->config.index <= r->commit_index;
-
     if (r->role != RAFT_LEADER) {
         return;
     }
+    /* A leader that is not a voter has yet to step down, even if an earlier
+     * leader began the change that removes it. */
+    if (!raft_is_changing(r) &&
+        raft_config_is_voter(&r->config, r->settings.id)) {
+        return;
+    }
+    const bool committed = r->config.index <= r->commit_index;
+
     if (r->config.is_joint) {
         continue_joint(r, committed, out);
     } else if (raft_config_has_learners(&r->config)) {

@@ -76,16 +76,16 @@ static void number_hard_state(struct raft *r, struct raft_effects *out)
  * for up to three: a truncation, a reset of the whole log, and an append. */
 static void number_log_writes(struct raft *r, struct raft_effects *out)
 {
-    const raft_index first = out->append.first_index;
-    const raft_index last = raft_log_last_index(&r->log);
-
     if (out->truncate_from > 0) {
         out->truncate_seq = ++r->last_write_seq;
     }
     if (out->reset_index > 0) {
         out->reset_seq = ++r->last_write_seq;
     }
-    if (first > 0) {
+    if (out->append.first_index > 0) {
+        const raft_index first = out->append.first_index;
+        const raft_index last = raft_log_last_index(&r->log);
+
         out->append_seq = ++r->last_write_seq;
         out->append =
             raft_log_slice(&r->log, first, (size_t)(last - first + 1));
