@@ -42,6 +42,15 @@ void player_notify_end(struct player *player)
     }
 }
 
+void player_notify_abort(struct player *player)
+{
+    const struct player_listener *listener = &player->listener;
+
+    if (listener->aborted != NULL) {
+        listener->aborted(listener->self);
+    }
+}
+
 /* ---- Cluster events ------------------------------------------------------ */
 
 void player_notify(struct player *player, const struct sim_event *sim_event)
