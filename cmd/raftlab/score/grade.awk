@@ -333,7 +333,7 @@ END {
         "linearizability, or a rule that they depend on.")
     add_row("progress", 2, "Liveness: the cluster elects leaders, commits and responds.")
     add_row("stories", 1, "All scenarios run as expected.")
-    add_row("marks", 1, "Each rule is annotated with rule() or rule_if().")
+    add_row("marks", 1, "Each rule that passes its tests is annotated with rule() or rule_if().")
     score_last_rows(count - 3)
     for (i = 1; i <= count; i++) {
         sum += of[row[i]]
