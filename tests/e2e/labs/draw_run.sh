@@ -152,7 +152,14 @@ elif ((number == 6)); then
     grade_with 's/LS_1, raft_has_lease(r)/LS_1, true/' 'lease_expires|lease-transfer'
     has "$grade" '1 tick passes \(8 times\)'
     has "$grade" 'raft_has_lease\(\) is false'
+    # This crashes while the map is locked.
+    grade_with 's/last != NULL && command->number/command->number/' c25
+    has "$story" '^The failure: .*c25.*crashed'
 elif ((number == 7)); then
+    # A rule that fails its tests needs no annotation, and the report says so.
+    grade_with '/^void raft_send_heartbeats/,/^}/{/LDR_1/d;s/slot = 0/slot = 1/;}' 'LDR_1|c11'
+    has "$grade" '^0/1 +LDR_1 '
+    has "$grade" 'Each rule that passes its tests is annotated'
     grade_with '/^void raft_adopt_term/,/^}/s/r->leader_id = RAFT_NO_SERVER;//' forget_its_leader
     has "$grade" '^Main failure: the test "higher term makes a follower forget its leader"'
     grade_with 's/return index >= log->base_index/return index > log->base_index/' empty_log
@@ -229,6 +236,12 @@ has "$page" '&lt;svg >&lt;/script>'
 lacks "$page" '</script>'
 lacks "$story" $'\033'
 (($(grep script "$story" | wc -c) <= 4001)) || fail "the student's output is not bounded"
+
+# The printed lines end at the crash, although the simulator calls the function again.
+grade_with '/^uint64_t raft_quorum_value/,/^{/s/^{/{ static int calls; \
+    puts(++calls <= 3 ? "BEFORE" : "AFTER"); if (calls == 3) { abort(); }/' fig8
+has "$story" '^BEFORE'
+lacks "$story" '^AFTER'
 
 # A use after free is the main failure, although it shows up as a stall.
 grade_with '/^uint64_t raft_quorum_value/,/^{/s/^{/{ char *volatile p = malloc(1); free(p); \
