@@ -8,9 +8,12 @@
 #ifndef TESTS_E2E_MINI_MACHINE_H
 #define TESTS_E2E_MINI_MACHINE_H
 
+#include <errno.h>
 #include <limits.h>
+#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <time.h>
@@ -37,16 +40,24 @@ static inline int controlled_clock(clockid_t clock, struct timespec *now)
 }
 
 /* Appends the log's size to the file .synced. A power failure would leave that
- * many bytes. While the file .hang exists, the disk does not finish. */
+ * many bytes. While the file .hang exists, the disk does not finish. The
+ * variable MINI_FSYNC_ERROR, such as "directory EINVAL", makes it fail. */
 static inline int recorded_fsync(int fd)
 {
     const struct timespec pause = {.tv_nsec = 10000000};
+    const char *error = getenv("MINI_FSYNC_ERROR");
     struct stat status;
 
     while (access(control_file(".hang"), F_OK) == 0) {
         nanosleep(&pause, NULL);
     }
-    if (fstat(fd, &status) != 0 || !S_ISREG(status.st_mode)) {
+    const bool is_file = fstat(fd, &status) == 0 && S_ISREG(status.st_mode);
+
+    if (error != NULL && strstr(error, is_file ? "file" : "directory")) {
+        errno = strstr(error, "EINVAL") ? EINVAL : EIO;
+        return -1;
+    }
+    if (!is_file) {
         return fsync(fd);
     }
     FILE *sizes = fopen(control_file(".synced"), "a");
