@@ -23,12 +23,15 @@ expect_value 3 hello missing
 expect_said 1 "curl -L http://${http[3]}/key/hello"
 
 wait_until 10 grep -q 'get hello' "$files/S2-of-3.log" || fail "S2 does not save the read"
-kill -KILL "$(pid_of 2)"
+expect_said 1 "kill -9 .(cat $files/S1.pid)"
+kill -KILL "$(<"$files/S2.pid")"
 expect_said 1 'S2 was killed'
+[[ ! -e $files/S2.pid ]] || fail "S2.pid names a process that has ended"
 echo $'\nhello\n3\nS2 5000' >&4
 expect_said 1 'type its number, from 1 to 3'
 expect_said 1 'S3 exits: .*running already'
 expect_said 1 'S2 .*starts as a follower .* with [1-9]'
+for i in 2 3; do assert_equal "S$i.pid" "$(<"$files/S$i.pid")" "$(pid_of "$i")"; done
 
 # The suggested command starts a second cluster, which has other files.
 run_to_the_end
@@ -40,6 +43,7 @@ assert_matches "a taken Raft port" "$exit_code $output" '1 Port * is in use*'
 
 kill -STOP "$(pid_of 3)"
 stop_make_mini "$ctrl_c"
+assert_equal "the pid files after Ctrl-C" "$(find "$files" -name '*.pid')" ''
 for signal in HUP TERM; do
     start_make_mini bash cmd/raftmini/run.sh "$mini" "$work/mini"
     stop_make_mini "$signal"
