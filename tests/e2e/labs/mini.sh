@@ -40,6 +40,7 @@ start_with_leader_s1() {
 is_stored() { write "$@" && [[ $status == 200 ]]; }
 
 B=$B sh cmd/raftlab/lab.sh 0 "$lab" >/dev/null
+[[ -e $lab/docs/mini-answers.md ]] || fail "the lab's folder lacks the experiments' answers"
 ! grep -rl 'apply_once\|handle_increment' "$lab" || fail "the lab's folder solves experiment 6"
 
 # ---- Hints -----------------------------------------------------------------------
@@ -60,8 +61,10 @@ expect_hint() { # statement, hint
     stop_make_mini HUP
 }
 expect_hint 'return false;' 'figure2.c refuses'
-expect_hint 's->log[command + MAX_LOG].term = 1;' 'has crashed'
-expect_hint 'while (s->role == LEADER) { persist(s); }' 'endless loop'
+expect_hint 's->log[command + MAX_LOG].term = 1;' 'has crashed.*edits to cmd/raftmini/'
+expect_hint 'while (s->role == LEADER) { persist(s); }' 'endless loop.*edits to cmd/raftmini/'
+expect_hint 's->log[++s->last_index] = (struct entry){0, command}; return true;' \
+    'not applied a request in time'
 
 # ---- Correct solutions -----------------------------------------------------------
 
@@ -70,6 +73,46 @@ for solution in "$file" tests/unit/figure2/solutions/*.c; do
     echo "With ${solution##*/}:"
     tests/e2e/slow/mini_faults.sh "$mini" 4
 done
+
+# ---- Ctrl-Z, bg and fg -----------------------------------------------------------
+
+# `script` gives an interactive shell its terminal.
+build_with <"$file"
+: >"${log[1]}"
+(cd "$lab" && MAKEFLAGS='' HISTFILE='' SHELL=/bin/sh exec env --default-signal \
+    script -qfc 'exec bash --norc --noediting -i' /dev/null) <"$work/keyboard" >>"${log[1]}" 2>&1 &
+terminal=$!
+exec 4>"$work/keyboard"
+echo "$MAKE -s B=build mini" >&4
+expect_said 1 'becomes leader'
+expect_said 1 'S2 .*starts as a follower'
+printf '\032' >&4
+expect_said 1 Stopped
+echo bg >&4
+expect_value 1 a missing
+kill -KILL "$(<"$lab/build/mini-$HTTP_BASE/S2.pid")"
+expect_said 1 'S2 was killed'
+: >"${log[1]}"
+printf 'fg\n2\n' >&4
+expect_said 1 'S2 .*starts as a follower'
+kill "$terminal" # Closing the terminal stops the servers.
+exec 4>&-
+ports_are_free() { ! has_taken_port "$HTTP_BASE"; }
+wait_until 20 ports_are_free || fail "the servers outlive their terminal"
+
+# ---- The debugger ----------------------------------------------------------------
+
+# The program that docs/mini.md debugs hides none of the commit rule's variables.
+debugged=$(sed -n 's/.* --args \([^ ]*\) .*/\1/p' "$lab/docs/mini.md")
+"${lab_make[@]}" "$debugged" >/dev/null
+NODES=1 DEBUGINFOD_URLS='' gdb -nx -batch -ex 'break kv_apply' -ex run -ex 'bt full' \
+    --args "$lab/$debugged" 1 "$work" >"${log[1]}" 2>&1 </dev/null &
+debugger=$!
+wait_until 60 has_said 1 'becomes leader' || fail "the server does not start in gdb"
+curl -s "http://${http[1]}/key/a" >/dev/null || true
+wait "$debugger"
+expect_said 1 'copies = 1'
+! has_said 1 'optimized out' || fail "gdb cannot show some variables"
 
 # ---- Experiment 5 ----------------------------------------------------------------
 
