@@ -79,7 +79,7 @@ done
 # `script` gives an interactive shell its terminal.
 build_with <"$file"
 : >"${log[1]}"
-(cd "$lab" && MAKEFLAGS='' HISTFILE='' SHELL=/bin/sh exec env --default-signal \
+(cd "$lab" && LC_ALL=C MAKEFLAGS='' HISTFILE='' SHELL=/bin/sh exec env --default-signal \
     script -qfc 'exec bash --norc --noediting -i' /dev/null) <"$work/keyboard" >>"${log[1]}" 2>&1 &
 terminal=$!
 exec 4>"$work/keyboard"
