@@ -70,7 +70,7 @@ struct server_status {
     /* The time of the last status update, on the net_clock_ns() clock. An old
      * value means that the event loop is stuck; 0 means unknown. */
     uint64_t updated_ns;
-    /* The end of the leader's lease, by net_clock_ns(). Until then, no other
+    /* The end of the leader's lease, by net_clock_ns(). Until then, no newer
      * leader can be elected, so client threads may read the state machine.
      *
      * The event loop must set this to 0 before it lets a follower take over as

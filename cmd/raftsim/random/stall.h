@@ -4,7 +4,8 @@
  *
  * No single event of such a run fails, so the shrinker (shrink.h) needs another
  * test: after the last event, a healthy majority is left to itself, and still
- * does not finish its work. */
+ * does not finish its work. A stall that lasts only while clients go on sending
+ * requests passes this test, so such a run is not shortened. */
 #ifndef RAFTSIM_RANDOM_STALL_H
 #define RAFTSIM_RANDOM_STALL_H
 
