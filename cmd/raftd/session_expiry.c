@@ -36,8 +36,10 @@ struct kv_operation sessions_first_operation(const uint8_t *bytes,
 
 /* ---- Timers -------------------------------------------------------------- */
 
-void sessions_set_deadline(struct sessions *s, const uint8_t *key,
-                           size_t key_bytes, uint64_t time_ns)
+/* Sets the timer for `key` to expire at time_ns, replacing any timer that it
+ * has. The key is copied. */
+static void set_deadline(struct sessions *s, const uint8_t *key,
+                         size_t key_bytes, uint64_t time_ns)
 {
     const struct kv_operation put = {
         .key = key, .key_bytes = key_bytes, .flags = time_ns};
@@ -66,6 +68,17 @@ static bool remove_deadline(struct sessions *s, const uint8_t *key,
     return found;
 }
 
+void sessions_delay_lock(struct sessions *sessions, const uint8_t *key,
+                         size_t key_bytes, uint64_t until_ns)
+{
+    const struct kv_pair *running =
+        kv_tree_find(sessions->deadlines, key, key_bytes);
+
+    if (running == NULL || running->flags < until_ns) {
+        set_deadline(sessions, key, key_bytes, until_ns);
+    }
+}
+
 void sessions_delay_all_locks(struct sessions *sessions, uint64_t until_ns)
 {
     sessions->all_locks_delayed_until_ns =
@@ -88,14 +101,14 @@ static bool start(void *context, const uint8_t *key, size_t key_bytes,
         session.ttl_ms == 0 ? UINT64_MAX
                             : setting->from_ns + 2 * session.ttl_ms * NS_PER_MS;
 
-    sessions_set_deadline(setting->sessions, key, key_bytes, end_ns);
+    set_deadline(setting->sessions, key, key_bytes, end_ns);
     if (session.delayed != NULL && *session.delayed == '\0') {
         sessions_delay_all_locks(setting->sessions, end_ns);
     }
     for (const char *k = session.delayed; k != NULL && *k != '\0';
          k += strlen(k) + 1) {
-        sessions_set_deadline(setting->sessions, (const uint8_t *)k, strlen(k),
-                              end_ns);
+        sessions_delay_lock(setting->sessions, (const uint8_t *)k, strlen(k),
+                            end_ns);
     }
     setting->is_set = true;
     return true;

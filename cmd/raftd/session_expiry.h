@@ -106,12 +106,10 @@ void sessions_free(struct sessions *sessions);
 struct kv_operation sessions_first_operation(const uint8_t *bytes,
                                              size_t byte_count,
                                              struct kv_command_reader *reader);
-/* Sets the timer for `key` in s->deadlines to expire at time_ns, replacing any
- * earlier timer. The key is copied. */
-void sessions_set_deadline(struct sessions *s, const uint8_t *key,
-                           size_t key_bytes, uint64_t time_ns);
-/* Blocks the locking of every key until `until_ns`. Never shortens a delay that
- * is already running. */
+/* These block the locking of one key, which is copied, or of every key until
+ * `until_ns`. They never shorten a delay that is already running. */
+void sessions_delay_lock(struct sessions *sessions, const uint8_t *key,
+                         size_t key_bytes, uint64_t until_ns);
 void sessions_delay_all_locks(struct sessions *sessions, uint64_t until_ns);
 /* Proposes a command with a single operation, and stores its log index in
  * *index. Returns false if Raft rejects the proposal or memory runs out. */

@@ -77,6 +77,17 @@ raft_index session_last_index(void)
     return status.last_index;
 }
 
+raft_index session_pad_log(void)
+{
+    const struct kv_operation filler = session_key_operation(KV_UNLOCK, B);
+    raft_index index = session_last_index();
+
+    while (index < session_fixture.applied) {
+        assert_true(sessions_propose(&session_fixture.raftd, &filler, &index));
+    }
+    return index;
+}
+
 static size_t session_encode(const struct kv_operation *op, uint64_t number,
                              uint8_t bytes[SESSION_COMMAND_BYTES])
 {

@@ -44,6 +44,9 @@ int session_tear_down(void **state);
 /* Makes the server win an election for the next term. */
 void session_become_leader(void);
 raft_index session_last_index(void);
+/* Pads the log up to the last applied index, which it returns, so that the next
+ * entry to be appended is also the next to be applied. */
+raft_index session_pad_log(void);
 
 /* ---- Applying log entries ------------------------------------------------ */
 
