@@ -151,7 +151,7 @@ bool sessions_check_leadership(struct raftd *raftd, uint64_t now_ns)
     if (s->ended_index == UINT64_MAX) {
         s->ended_index = status.last_index;
     }
-    s->locked = false;
+    s->has_earlier_lock = false;
     return term != 0;
 }
 

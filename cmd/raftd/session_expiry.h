@@ -46,10 +46,11 @@ struct sessions {
      * Lock requests wait until this index is applied. Only then do we know
      * which keys the ended session leaves blocked. */
     raft_index ended_index;
-    /* True if the batch of writes being collected contains a lock request. A
-     * request to end a session then waits for the next batch. Otherwise it
-     * would overlook that lock, which is not in the log yet. */
-    bool locked;
+    /* True once this event loop iteration has admitted or deferred a lock
+     * request. A request to end a session then waits for the next iteration.
+     * Otherwise it would overlook an admitted lock, which is not in the log
+     * yet, or overtake a deferred one. */
+    bool has_earlier_lock;
     /* When a log entry ends a session, a delay starts before the session's keys
      * can be locked again. This is the index of the latest such entry, kept so
      * that no delay is started twice. */
