@@ -208,7 +208,8 @@ int body_read(struct http_request *request, enum body_format format)
     }
     const int status = read_bytes(request);
 
-    if (status != 0 || format == BODY_BYTES) {
+    if (status != 0 || format == BODY_BYTES ||
+        (format == BODY_OPTIONAL_JSON && body->byte_count == 0)) {
         return status;
     }
     drop_byte_order_mark(body);

@@ -14,6 +14,9 @@ enum body_format {
     BODY_UNREAD = 0,
     BODY_BYTES,
     BODY_JSON,
+    /* Like BODY_JSON, but an empty body is valid, and leaves request->json
+     * NULL. */
+    BODY_OPTIONAL_JSON,
     /* Parse the body as a JSON object, but leave its non-string values as raw
      * text; see json_parse_shallow(). */
     BODY_SHALLOW_JSON
