@@ -131,6 +131,15 @@ burst_on_narrow_links() {
 
 crowd_of_watchers() { tell crowd $((RANDOM % 2 ? leader : follower)); }
 
+# Checks that locks and the ends of sessions take turns. load_alone runs it, because the
+# slow links need its long election timeouts.
+locks_on_slow_links() {
+    tell say locks_on_slow_links
+    links SLOW
+    tell turns "$leader"
+    links 0
+}
+
 load_alone() {
     local usual=("${election_timeouts[@]}")
     election_timeouts=(1000-1200)
@@ -139,6 +148,7 @@ load_alone() {
     tell settle
     without_election burst_on_narrow_links
     without_election crowd_of_watchers
+    locks_on_slow_links
     election_timeouts=("${usual[@]}")
     restart_all
 }

@@ -30,7 +30,8 @@ workloads=(registers transactions) faults=("${basic_faults[@]}")
 if [[ ${1:-} == linear ]]; then
     shift
 else
-    workloads+=(large-values idempotent-writes watchers locks) faults+=("${more_faults[@]}")
+    workloads+=(large-values idempotent-writes watchers locks session-ends)
+    faults+=("${more_faults[@]}")
     [[ $NETWORK == loopback ]] || faults+=("${certificate_faults[@]}")
 fi
 [[ -z ${FAULTS:-} ]] || read -r -a faults <<<"$FAULTS"

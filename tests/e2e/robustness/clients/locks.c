@@ -9,7 +9,9 @@
  *
  * The manual allows a holder to lose its lock once its session's TTL has passed
  * without a renewal. Before that, no other client may get the lock. Once
- * another client has it, the old holder's blocking query must end soon.
+ * another client has it, the old holder's blocking query must end soon. A lock
+ * that is left to expire must also wait for the grace period and the
+ * lock-delay.
  */
 #include <inttypes.h>
 #include <string.h>
@@ -26,6 +28,8 @@ enum {
     LOCKS = 6,
     CONTENDERS = LOCKS * SERVERS,
     TTL_MS = 10000,
+    /* Twice the TTL plus the lock-delay, on a server whose clock is fast. */
+    MIN_EXPIRY_MS = 21000,
     RENEW_MS = 300,
     /* How long a former holder may take to notice that it has lost the lock. */
     NOTICE_MS = 5000
@@ -35,6 +39,7 @@ static struct lock {
     pthread_mutex_t mutex;    /* guards the other fields */
     struct contender *holder; /* believes that it holds the lock */
     uint64_t fencing_token;   /* of the latest holder */
+    int64_t blocked_until_ms; /* by the last holder that left it to expire */
 } locks[LOCKS];
 
 static struct contender {
@@ -81,6 +86,12 @@ static bool begin_holding(struct contender *contender, uint64_t token)
                   contender->client.home + 1, contender->lock_number,
                   lock->holder->client.home + 1);
     }
+    if (now_ms() < lock->blocked_until_ms) {
+        violation(CHECK_LOCKS,
+                  "lock %u was granted before an expired holder's lock-delay "
+                  "had passed",
+                  contender->lock_number);
+    }
     if (token <= lock->fencing_token) {
         violation(CHECK_LOCKS,
                   "the fencing token of lock %u went from %" PRIu64
@@ -107,6 +118,21 @@ static void end_holding(const struct contender *contender)
         lock->holder = NULL;
     }
     (void)pthread_mutex_unlock(&lock->mutex);
+}
+
+/* Stops renewing the session of a holder, and waits for its TTL to pass. */
+static void abandon(const struct contender *contender)
+{
+    struct lock *lock = &locks[contender->lock_number];
+
+    (void)pthread_mutex_lock(&lock->mutex);
+    lock->blocked_until_ms = contender->safe_until_ms - TTL_MS + MIN_EXPIRY_MS;
+    (void)pthread_mutex_unlock(&lock->mutex);
+    while (is_safe(contender)) {
+        sleep_ms(RENEW_MS);
+    }
+    end_holding(contender);
+    abandoned.count++;
 }
 
 /* ---- The clients --------------------------------------------------------- */
@@ -189,11 +215,7 @@ static bool hold(struct contender *contender)
          * expire. */
         if (contender->lock_number == 0 &&
             client_random(&contender->client, 4) == 0) {
-            while (is_safe(contender)) {
-                sleep_ms(RENEW_MS);
-            }
-            end_holding(contender);
-            abandoned.count++;
+            abandon(contender);
             return false;
         }
         run_job(contender, token);

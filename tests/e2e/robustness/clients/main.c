@@ -12,6 +12,7 @@
  *   burst SERVER SERVER   write_burst()
  *   megabytes COUNT       write_megabytes()
  *   crowd SERVER          wake_crowd()
+ *   turns SERVER          take_turns()
  *   prepare-cut SERVER    let_queries_wait(), then await_lock_holder()
  *   cut-off SERVER MS     await_end_of_queries()
  *   settle                await_writes(), then await_watchers()
@@ -45,7 +46,8 @@ static const struct workload {
                  {"large-values", start_large_values},
                  {"idempotent-writes", start_idempotent_writes},
                  {"watchers", start_watchers},
-                 {"locks", start_locks}};
+                 {"locks", start_locks},
+                 {"session-ends", start_session_ends}};
 
 static _Noreturn void reject(const char *word)
 {
@@ -122,6 +124,8 @@ static int64_t run_command(char *line)
         write_megabytes(take_number(&line));
     } else if (strcmp(command, "crowd") == 0) {
         wake_crowd(take_server(&line));
+    } else if (strcmp(command, "turns") == 0) {
+        take_turns(take_server(&line));
     } else if (strcmp(command, "cut-off") == 0) {
         const unsigned server = take_server(&line);
 

@@ -58,4 +58,13 @@ void start_locks(void);
  * it. */
 void await_lock_holder(unsigned server);
 
+/* ---- session_ends.c ------------------------------------------------------ */
+
+/* Starts clients that keep ending sessions, with and without locks. */
+void start_session_ends(void);
+/* Locks free keys at the leader while many unrelated sessions end. A request of
+ * either kind that takes as long as many plain writes is a violation. The links
+ * must be slow, so that a commit takes longer than a thread waits for a CPU. */
+void take_turns(unsigned leader);
+
 #endif
