@@ -132,12 +132,12 @@ burst_on_narrow_links() {
 crowd_of_watchers() { tell crowd $((RANDOM % 2 ? leader : follower)); }
 
 # Checks that locks and the ends of sessions take turns. load_alone runs it, because the
-# slow links need its long election timeouts.
-locks_on_slow_links() {
-    tell say locks_on_slow_links
-    links SLOW
+# slow disks need its long election timeouts.
+locks_on_slow_disks() {
+    tell say locks_on_slow_disks
+    disks SLOW
     tell turns "$leader"
-    links 0
+    disks 0
 }
 
 load_alone() {
@@ -148,7 +148,7 @@ load_alone() {
     tell settle
     without_election burst_on_narrow_links
     without_election crowd_of_watchers
-    locks_on_slow_links
+    locks_on_slow_disks
     election_timeouts=("${usual[@]}")
     restart_all
 }

@@ -25,13 +25,13 @@ enum {
     MIN_LOCK_DELAY_MS = 4700,
     /* The clients of take_turns(). There are so many that the log nearly always
      * has an uncommitted end of a session. */
-    DESTROYERS = 48,
+    DESTROYERS = 32,
     LOCKERS = 8,
     /* How long take_turns() runs, and how long one request may take. Both are
      * counted in plain writes that one client makes meanwhile, so that they do
-     * not depend on the machine's speed. A request needs about three. */
-    TOTAL_WRITES = 20,
-    WRITES_PER_TURN = 8
+     * not depend on the machine's speed. A request needs about two. */
+    TOTAL_WRITES = 10,
+    WRITES_PER_TURN = 6
 };
 
 static struct tally unrelated_ends = {"unrelated sessions ended", 20, 0};
@@ -186,10 +186,11 @@ static void *destroy_in_turn(void *argument)
     struct client *client = argument;
     char session[SESSION_ID_BYTES];
 
-    while (plain_writes < TOTAL_WRITES) {
-        client_create_session(client, PLAIN_SESSION, session);
-        const struct request destroy = destroy_of(session);
+    client_create_session(client, PLAIN_SESSION, session);
+    /* Each request is a log entry, even if the session has already ended. */
+    const struct request destroy = destroy_of(session);
 
+    while (plain_writes < TOTAL_WRITES) {
         /* Responses come in bursts, so spread the requests out again. */
         sleep_ms(client_random(client, 1000));
         call_in_turn(client, &destroy);

@@ -63,8 +63,8 @@ void await_lock_holder(unsigned server);
 /* Starts clients that keep ending sessions, with and without locks. */
 void start_session_ends(void);
 /* Locks free keys at the leader while many unrelated sessions end. A request of
- * either kind that takes as long as many plain writes is a violation. The links
- * must be slow, so that a commit takes longer than a thread waits for a CPU. */
+ * either kind that takes as long as many plain writes is a violation. Commits
+ * must be slow, so that the time that a thread waits for a CPU hardly counts. */
 void take_turns(unsigned leader);
 
 #endif
