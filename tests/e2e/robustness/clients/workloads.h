@@ -64,7 +64,7 @@ void await_lock_holder(unsigned server);
 void start_session_ends(void);
 /* Locks free keys at the leader while many unrelated sessions end. A request of
  * either kind that takes as long as many plain writes is a violation. Commits
- * must be slow, so that the time that a thread waits for a CPU hardly counts. */
+ * must be slow, so that waiting for a CPU hardly counts. */
 void take_turns(unsigned leader);
 
 #endif
