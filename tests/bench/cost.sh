@@ -107,6 +107,15 @@ for servers in 1 3; do
     done
     kill_node 1
 done
+
+# No request can cost less than this, so a lower figure means that a tool counted nothing,
+# or that no requests were sent. The other figures may well be zero.
+awk -F ': ' '
+    $1 ~ /instructions/ { figures++; if ($2 < 100) { print; low = 1 } }
+    $1 ~ /^write, allocations|other system calls/ { figures++; if ($2 < 1) { print; low = 1 } }
+    END { exit low || figures != 10 }
+' "$work/measured" || fail "some figures are missing, or too low to be true"
+
 if [[ ${1:-} == --write ]]; then
     { gcc --version | head -n 1 && valgrind --version; } | sed 's/^/# /' |
         cat - "$work/measured" >"$baseline"
@@ -117,7 +126,7 @@ fi
 # batching. Ten runs, five of them on a busy machine, varied by less than half these margins.
 awk -F ': ' '
     /^#/ { next }
-    NR == FNR { expected[$1] = $2; next }
+    FILENAME == ARGV[1] { expected[$1] = $2; next }
     {
         limit = expected[$1] + ($1 ~ /^(write|read).*(3|wait)/ ? 2.5 : 0.5)
         if ($1 ~ /instructions/) limit = expected[$1] * 1.2
