@@ -9,8 +9,16 @@ core=$1
 allowed='^(mem(cpy|move|set|cmp|chr)|raft_realloc|raft_free|raft_panic)$'
 status=0
 
+undefined=$(nm -u "$core")
+symbols=$(objdump -t "$core")
+if ! echo "$undefined" | grep -q ' raft_panic$' ||
+    ! echo "$symbols" | grep -q '\.text.* raft_step$'; then
+    echo "purity: nm and objdump do not show the core's symbols in $core"
+    exit 1
+fi
+
 # _GLOBAL_OFFSET_TABLE_ is the linker's name for a table, not a call.
-foreign=$(nm -u "$core" | awk '{print $NF}' |
+foreign=$(echo "$undefined" | awk '{print $NF}' |
     grep -Ev "$allowed" | grep -v '^_GLOBAL_OFFSET_TABLE_$' || true)
 if [ -n "$foreign" ]; then
     echo "purity: the core calls forbidden functions:"
@@ -21,7 +29,7 @@ if [ -n "$foreign" ]; then
 fi
 
 # .data.rel.ro holds constant tables of pointers, and is read-only once loaded.
-writable=$(objdump -t "$core" | awk '
+writable=$(echo "$symbols" | awk '
     $1 ~ /^[0-9a-f]+$/ && NF >= 5 {
         section = $(NF - 2); size = $(NF - 1)
         if (section ~ /^(\.data|\.bss|\.tdata|\.tbss|\*COM\*)/ &&
@@ -35,9 +43,5 @@ if [ -n "$writable" ]; then
     status=1
 fi
 
-if [ "$(nm --defined-only "$core" | grep -c ' T raft_step$')" -ne 1 ]; then
-    echo "purity: no raft_step in $core: this is not the core"
-    status=1
-fi
 [ "$status" -ne 0 ] || echo "purity: the core is pure"
 exit "$status"

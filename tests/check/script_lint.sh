@@ -32,8 +32,15 @@ lint_web_script() { # file
         END { exit found }' "$work/findings"
 }
 
-find cmd docs http kv net raft tests -type f \( -name '*.js' -o -name '*.py' \) | sort |
-    grep -vxFf tests/check/script_lint_exempt.txt >"$work/files"
+# Both linters are silent about a clean file, so first make sure that they can find a fault.
+if ! echo missing | run_eslint sample.js node | grep -q no-undef ||
+    ! echo missing | pyflakes3 | grep -q 'undefined name'; then
+    echo "script-lint: ESLint or pyflakes does not report even an undefined name" >&2
+    exit 1
+fi
+
+find cmd docs http kv net raft tests -type f \( -name '*.js' -o -name '*.py' \) >"$work/found"
+sort "$work/found" | grep -vxFf tests/check/script_lint_exempt.txt >"$work/files"
 failed=0
 while read -r file; do
     # shellcheck disable=SC2094 # run_eslint uses the name only in its messages
