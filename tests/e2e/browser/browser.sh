@@ -17,4 +17,5 @@ export PYTHONPATH=${BASH_SOURCE%/*} PYTHONDONTWRITEBYTECODE=1
 (($#)) || set -- playground display slides without goals story core live
 # Keep Python's stderr, but hide the shell's notices about servers that a test
 # killed.
-{ python3 -m unittest "$@" 2>&3; } 3>&2 2>/dev/null
+{ python3 -m unittest "$@" 2>&1 | tee "$work/results" >&3; } 3>&2 2>/dev/null
+grep -q '^Ran [1-9]' "$work/results" || fail "no test ran"

@@ -27,7 +27,9 @@ python3 -B "$(dirname "$0")/failover.py" "$work" "${http_ports[*]:0:4}" "${raft_
 failover=$!
 status=0
 python3 -B "$(dirname "$0")/availability.py" "$work" "${http_ports[*]:4}" "${raft_ports[*]:4}" \
-    "$rows" || status=1
+    "$rows" | tee "$work/rows.txt" || status=1
 wait "$failover" || status=1
 cat "$work/failover.txt"
 [[ $status == 0 ]] || fail "clients were served less than the manual promises"
+grep -q '^0 of [1-9]' "$work/rows.txt" || fail "availability.py printed no summary"
+grep -q ': ok$' "$work/failover.txt" || fail "failover.py printed no result"

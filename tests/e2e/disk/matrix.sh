@@ -11,5 +11,6 @@
 prepare_nodes $((3 * ${JOBS:-3}))
 log=()
 RAFTD=$RAFTD RECORDER=$(cd "$B" && pwd)/record_fsync.so \
-    python3 -B "$(dirname "$0")/matrix.py" "$work" "${http[*]}" "${raft[*]}" "${1:-}" ||
-    fail "some cases did not end as expected"
+    python3 -B "$(dirname "$0")/matrix.py" "$work" "${http[*]}" "${raft[*]}" "${1:-}" |
+    tee "$work/results" || fail "some cases did not end as expected"
+grep -q '; 0 unexpected$' "$work/results" || fail "matrix.py printed no summary"

@@ -66,8 +66,8 @@ wait_until 30 has_reported_exits 10 || fail "expected ten exits in: $(<"$work/na
 cmd/raftd/cluster.sh down >/dev/null
 wait_for_exit "$narrator" || fail "make cluster does not exit"
 
-assert_equal "violations of causal order in $work/narration" \
-    "$(awk -f tests/e2e/slow/cluster_order.awk "$work/kills" "$work/narration")" ''
+assert_equal "the check of causal order in $work/narration" \
+    "$(awk -f tests/e2e/slow/cluster_order.awk "$work/kills" "$work/narration")" 'in order'
 assert_matches "the first entries" "$(<"$work/narration")" \
     '*entry 1: a configuration of 3 servers*appends entry *: a no-op*: put round1=v*'
 finish

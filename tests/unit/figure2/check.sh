@@ -31,7 +31,9 @@ for program in rules lockstep; do
     "$B/tests/figure2/test_figure2_$program" >"$work/output" 2>&1 ||
         complain "test_figure2_$program fails without a bug"
 done
-for bug in $(all_bugs); do
+bugs=$(all_bugs)
+[ -n "$bugs" ] || complain "bugs.txt lists no bug"
+for bug in $bugs; do
     plant_bug "$bug" >"$work/bug.c"
     $COMPILE -c -o "$work/bug.o" "$work/bug.c"
     by_rules=$(first_failure "$RULES")
