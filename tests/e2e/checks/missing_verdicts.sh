@@ -61,6 +61,8 @@ expect_failure 'does not report' sh tests/check/script_lint.sh
 
 stub grep
 expect_failure 'do not see any #include' sh tests/check/layers.sh
+stub awk
+expect_failure 'measured no file' sh tests/check/layers.sh
 stub nm 'echo U raft_panic'
 stub objdump
 expect_failure 'do not show' sh tests/check/purity.sh core.o
