@@ -73,8 +73,8 @@
       "TimeoutNow messages that arrived after their transfer was aborted") \
     X(LEASES, \
       "leaders that were replaced while they held a read lease") \
-    X(STEADY_READS,       "ticks of recovery in which clients went on reading") \
-    X(STEADY_WRITES,      "ticks of recovery in which clients went on writing") \
+    X(STEADY_READS,       "ticks of recovery under steady reads") \
+    X(STEADY_WRITES,      "ticks of recovery under steady writes") \
     X(MAJORITIES, \
       "runs that kept working with a minority down or isolated") \
     X(OUTSIDERS_DOWN, \
