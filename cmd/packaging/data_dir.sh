@@ -9,7 +9,8 @@
 #   data_dir.sh place BUILD/NAME     if necessary, makes a new cluster's directory refer to
 #                                    one with a random name in the user's home
 #   data_dir.sh clean BUILD          stops the clusters in BUILD, and deletes the directories
-#                                    to which only BUILD refers that way
+#                                    to which only BUILD refers that way; if this fails,
+#                                    BUILD must be kept
 #
 # The reference is a symbolic link or, failing that, a path in the file BUILD/NAME/location.
 # Either follows BUILD/NAME when the user renames it. A copy of the clone has the same
@@ -99,9 +100,12 @@ place() { # a cluster's directory
     printf '%s\n' "This file system ignores chmod, so the data of $1 is kept in $outside"
 }
 
-# Stops this clone's servers. Fails if a pid file names a running server of another clone.
+# Stops this clone's servers. Fails if a pid file names a running server of another clone,
+# and exits if a server may be ours but cannot be stopped.
 stop() { # a cluster's directory
-    CLUSTER_DIR=$1 bash "${0%data_dir.sh}../raftd/cluster.sh" down >/dev/null </dev/null
+    CLUSTER_DIR=$1 bash "${0%data_dir.sh}../raftd/cluster.sh" down >/dev/null </dev/null && return
+    [ $? != 2 ] || fail "the cleaning ends here, because a server may still use the data in $1"
+    return 1
 }
 
 clean() { # build directory
