@@ -40,7 +40,8 @@ static bool put(struct writer *w, const uint8_t *bytes, size_t count)
 {
     w->checksum = crc32c(w->checksum, bytes, count);
     while (count > 0) {
-        const size_t part = raft_min(count, sizeof(w->chunk) - w->count);
+        const size_t part =
+            (size_t)raft_min(count, sizeof(w->chunk) - w->count);
 
         memcpy(w->chunk + w->count, bytes, part);
         w->count += part;

@@ -89,7 +89,7 @@ bool record_decode(const uint8_t *at, uint32_t salt, uint32_t segment,
         return false;
     }
     record_peek(at, record);
-    return true;
+    return record->length <= PAYLOAD_BYTES_MAX;
 }
 
 bool record_payload_is_valid(const uint8_t *at, const struct record *record)

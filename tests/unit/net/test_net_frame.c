@@ -118,6 +118,21 @@ TEST(message_too_large_for_a_frame_has_an_encoded_size_of_0)
     t_u64_eq(frame_message_bytes(&m), 0);
 }
 
+TEST(encoded_size_of_an_entry_near_4_gib_does_not_wrap)
+{
+    struct raft_entry entry = {.term = 1, .type = RAFT_ENTRY_COMMAND};
+    const struct raft_message m = {
+        .type = RAFT_APPEND_ENTRIES,
+        .append_entries = {.entries = &entry, .entry_count = 1}};
+
+    for (uint32_t less = 0; less < 200; less++) {
+        entry.byte_count = UINT32_MAX - less;
+        const size_t bytes = frame_message_bytes(&m);
+
+        assert_true(bytes == 0 || bytes > entry.byte_count);
+    }
+}
+
 TEST(consecutive_frames_are_decoded_one_at_a_time)
 {
     uint8_t bytes[SAMPLE_MAX_BYTES];
