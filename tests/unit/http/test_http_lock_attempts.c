@@ -143,7 +143,7 @@ HTTP_TEST_AS(race_for_a_lock_has_one_winner_and_logs_one_entry, f, set_up)
 
     for (int round = 0; round < 40; round++) {
         const uint64_t before = read_counter(f, &f->index);
-        const size_t count = 2 + sim_random_below(&random, CLIENTS - 1);
+        const size_t count = 2 + (size_t)sim_random_below(&random, CLIENTS - 1);
         const bool is_lost = sim_random_chance(&random, 300);
         unsigned answers[FAILED + 1] = {0};
         int fds[CLIENTS] = {0};

@@ -151,14 +151,14 @@ static struct kv_operation random_operation(struct kv_fixture *fixture,
     struct kv_operation op = {
         .type = kv_fixture_random(fixture) % 3 == 0 ? KV_DELETE : KV_PUT};
 
-    storage->number = kv_fixture_random(fixture) % KV_FIXTURE_KEYS;
+    storage->number = (size_t)(kv_fixture_random(fixture) % KV_FIXTURE_KEYS);
     op.key = storage->key;
     op.key_bytes = kv_fixture_key(storage->number, storage->key);
     if (op.type == KV_PUT) {
         op.tag = kv_fixture_random(fixture) % 2 == 0 ? KV_TEXT : KV_JSON;
         op.value = storage->value;
         op.value_bytes =
-            kv_fixture_random(fixture) % (KV_FIXTURE_VALUE_BYTES + 1);
+            (size_t)(kv_fixture_random(fixture) % (KV_FIXTURE_VALUE_BYTES + 1));
         for (size_t i = 0; i < op.value_bytes; i++) {
             storage->value[i] = (uint8_t)kv_fixture_random(fixture);
         }
@@ -171,7 +171,8 @@ void kv_fixture_change(struct kv_fixture *fixture, size_t count)
     while (count-- > 0) {
         struct operation_storage drawn[5];
         struct kv_operation operations[5];
-        const size_t operation_count = 1 + kv_fixture_random(fixture) % 5;
+        const size_t operation_count =
+            1 + (size_t)(kv_fixture_random(fixture) % 5);
 
         for (size_t i = 0; i < operation_count; i++) {
             operations[i] = random_operation(fixture, &drawn[i]);

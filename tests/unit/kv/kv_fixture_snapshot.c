@@ -90,7 +90,7 @@ static bool collect_bytes(void *self, const void *bytes, size_t byte_count)
 struct kv_fixture_bytes kv_fixture_write(const struct kv_snapshot *snapshot)
 {
     const uint64_t byte_count = kv_snapshot_bytes(&snapshot->of);
-    struct kv_fixture_bytes to = {.bytes = malloc(byte_count),
+    struct kv_fixture_bytes to = {.bytes = malloc((size_t)byte_count),
                                   .applied_index = snapshot->of.applied_index};
 
     assert_non_null(to.bytes);

@@ -231,7 +231,7 @@ TEST(concurrent_readers_never_see_a_partly_applied_command)
             pthread_create(&threads[i], NULL, read_until_stopped, &readers), 0);
     }
     for (raft_index index = 1; index <= ROUNDS; index++) {
-        const size_t length = 1 + index % 30;
+        const size_t length = 1 + (size_t)(index % 30);
 
         memset(text, 'a' + (int)(index % 26), length);
         const struct kv_operation operations[] = {

@@ -81,8 +81,8 @@ KV_TEST(store_matches_a_reference_implementation_after_random_commands, fixture)
 {
     for (size_t step = 1; step <= COMMANDS; step++) {
         kv_fixture_change(fixture, 1);
-        kv_fixture_check_key(fixture,
-                             kv_fixture_random(fixture) % KV_FIXTURE_KEYS);
+        kv_fixture_check_key(
+            fixture, (size_t)(kv_fixture_random(fixture) % KV_FIXTURE_KEYS));
         if (step % (COMMANDS / 40) == 0) {
             check_whole_map(fixture);
         }

@@ -153,10 +153,12 @@ TEST(randomly_altered_snapshot_is_accepted_only_if_it_is_still_valid)
     for (size_t i = 0; i < ALTERATIONS; i++) {
         memcpy(bytes.bytes, good.bytes, good.count);
         for (size_t n = kv_fixture_random(&fixture) % 8; n < 8; n++) {
-            const size_t at = kv_fixture_random(&fixture) % good.count;
-            const size_t from = kv_fixture_random(&fixture) % good.count;
+            const size_t at =
+                (size_t)(kv_fixture_random(&fixture) % good.count);
+            const size_t from =
+                (size_t)(kv_fixture_random(&fixture) % good.count);
             const size_t left = good.count - (at > from ? at : from);
-            const size_t part = 1 + kv_fixture_random(&fixture) % 20;
+            const size_t part = 1 + (size_t)(kv_fixture_random(&fixture) % 20);
 
             if (n % 2 == 0) {
                 bytes.bytes[at] = (uint8_t)kv_fixture_random(&fixture);
@@ -165,8 +167,9 @@ TEST(randomly_altered_snapshot_is_accepted_only_if_it_is_still_valid)
                        part < left ? part : left);
             }
         }
-        bytes.count = i % 3 == 0 ? 5 + kv_fixture_random(&fixture) % good.count
-                                 : good.count;
+        bytes.count =
+            i % 3 == 0 ? 5 + (size_t)(kv_fixture_random(&fixture) % good.count)
+                       : good.count;
         bytes.count = bytes.count < good.count ? bytes.count : good.count;
         /* Undo any changes to the header, so that parsing gets as far as the
          * key-value pairs. */
@@ -190,7 +193,7 @@ TEST(snapshot_with_random_contents_is_accepted_only_if_it_is_valid)
     for (size_t i = 0; i < ALTERATIONS; i++) {
         struct kv_fixture_bytes bytes = {
             .bytes = buffer,
-            .count = 45 + kv_fixture_random(&fixture) % 355,
+            .count = 45 + (size_t)(kv_fixture_random(&fixture) % 355),
             .applied_index = 7};
         const uint64_t pairs =
             kv_fixture_random(&fixture) % (1 + (bytes.count - 45) / PAIR);

@@ -71,7 +71,7 @@ TEST(transaction_applies_all_of_its_operations_or_none)
     unsigned done = 0;
 
     for (int round = 0; round < 3000; round++) {
-        const size_t count = 1 + sim_random(&random) % MAX_OPERATIONS;
+        const size_t count = 1 + (size_t)(sim_random(&random) % MAX_OPERATIONS);
         struct kv_operation ops[MAX_OPERATIONS];
         struct kv_txn txn = {.ticket = 9};
         struct kv_stats one, other;

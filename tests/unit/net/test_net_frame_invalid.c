@@ -245,8 +245,9 @@ TEST(randomly_changed_frames_are_decoded_or_rejected_safely)
             bytes[next_random(&seed) % count] = (uint8_t)next_random(&seed);
         }
         if (next_random(&seed) % 2 == 0) {
-            count = FRAME_HEADER_BYTES +
-                    next_random(&seed) % (count - FRAME_HEADER_BYTES + 8);
+            count =
+                FRAME_HEADER_BYTES +
+                (size_t)(next_random(&seed) % (count - FRAME_HEADER_BYTES + 8));
         }
         sample_fix_checksums(bytes, count - FRAME_HEADER_BYTES);
         if (sample_decode(bytes, count, &frame, &used) == FRAME_OK) {

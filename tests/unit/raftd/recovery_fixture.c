@@ -290,7 +290,7 @@ static size_t count_keys(struct storage *storage, raft_index index)
     t_u64_eq(stats.applied_index, index);
     kv_restore_destroy(restore);
     kv_destroy(kv);
-    return stats.key_count;
+    return (size_t)stats.key_count;
 }
 
 static size_t check_new_cluster(struct recovery_fixture *fixture,

@@ -69,7 +69,8 @@ static bool has_order(const struct operation *operations, size_t count,
 static size_t random_history(struct sim_random *random,
                              struct operation *operations)
 {
-    const size_t count = 2 + sim_random_below(random, MAX_OPERATIONS - 1);
+    const size_t count =
+        2 + (size_t)sim_random_below(random, MAX_OPERATIONS - 1);
     uint64_t write_count = 0;
     int now = 0;
 

@@ -148,7 +148,7 @@ TRACED_CLUSTER_TEST(reply_is_delivered_only_after_its_sender_has_saved_state, c)
             assert_true(sent_count < T_COUNT(sent));
             sent[sent_count].hash = message_hash(m);
             sent[sent_count].needs = m->needs_write;
-            sent[sent_count++].server = event->id - 1;
+            sent[sent_count++].server = (size_t)event->id - 1;
         }
     }
     assert_true(seen > 10);

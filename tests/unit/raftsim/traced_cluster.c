@@ -154,8 +154,8 @@ static void start(struct traced_cluster *c, size_t i, struct raft *before)
         raft_status(before, &status);
         in.start.current_term = status.current_term;
         in.start.voted_for = status.voted_for;
-        in.start.log =
-            (struct raft_slice){1, status.last_index, raft_entry_at(before, 1)};
+        in.start.log = (struct raft_slice){1, (size_t)status.last_index,
+                                           raft_entry_at(before, 1)};
     }
     c->servers[i].core = raft_create(&settings);
     step(c, &c->servers[i], &in, 0);

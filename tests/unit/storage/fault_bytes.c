@@ -36,20 +36,20 @@ ssize_t fault_pread(void *self, int handle, void *bytes, size_t count,
     size_t moved;
 
     if (inode == NULL) {
-        return fault_end(f, outcome, -1);
+        return (ssize_t)fault_end(f, outcome, -1);
     }
     if (from >= inode->size) {
-        return fault_end(f, outcome, 0);
+        return (ssize_t)fault_end(f, outcome, 0);
     }
     moved = count < inode->size - from ? count : inode->size - from;
     if (moved > 0) {
         moved = moved_bytes(f, moved);
         if (moved == 0) {
-            return fault_end(f, outcome, fault_refuse(EINTR));
+            return (ssize_t)fault_end(f, outcome, fault_refuse(EINTR));
         }
         memcpy(bytes, inode->now + from, moved);
     }
-    return fault_end(f, outcome, (int64_t)moved);
+    return (ssize_t)fault_end(f, outcome, (int64_t)moved);
 }
 
 static void mark_dirty(struct fault_inode *inode, size_t from, size_t to)
@@ -79,19 +79,19 @@ ssize_t fault_pwrite(void *self, int handle, const void *bytes, size_t count,
     const size_t from = (size_t)offset;
 
     if (inode == NULL) {
-        return fault_end(f, outcome, -1);
+        return (ssize_t)fault_end(f, outcome, -1);
     }
     const size_t moved = moved_bytes(f, count);
 
     if (moved == 0) {
-        return fault_end(f, outcome, fault_refuse(EINTR));
+        return (ssize_t)fault_end(f, outcome, fault_refuse(EINTR));
     }
     if (f->is_full && from + moved > inode->size) {
-        return fault_end(f, outcome, fault_refuse(ENOSPC));
+        return (ssize_t)fault_end(f, outcome, fault_refuse(ENOSPC));
     }
     if (from + moved > inode->size &&
         used_bytes(f) + from + moved - inode->size > f->quota) {
-        return fault_end(f, outcome, fault_refuse(EDQUOT));
+        return (ssize_t)fault_end(f, outcome, fault_refuse(EDQUOT));
     }
     fault_inode_reserve(inode, from + moved);
     memcpy(inode->now + from, bytes, moved);
@@ -99,7 +99,7 @@ ssize_t fault_pwrite(void *self, int handle, const void *bytes, size_t count,
     if (from + moved > inode->size) {
         inode->size = from + moved;
     }
-    return fault_end(f, outcome, (int64_t)moved);
+    return (ssize_t)fault_end(f, outcome, (int64_t)moved);
 }
 
 static void sync_inode(struct fault_inode *inode, bool reaches_disk)

@@ -398,7 +398,9 @@ static void damage(void)
         record("flip");
         fault_files_flip(
             w.f.disk, name,
-            pick(pick(3) ? (uint64_t)fault_files_size(w.f.disk, name) : 64), 1);
+            (size_t)pick(pick(3) ? (uint64_t)fault_files_size(w.f.disk, name)
+                                 : 64),
+            1);
     }
     record(name);
     w.is_damaged = true;
