@@ -32,4 +32,8 @@ laptops: ## follow the README on imitations of a Mac, WSL and a shared server (a
 	@sh cmd/packaging/deps.sh install compiler server tests laptops
 	@bash tests/e2e/platforms/laptops.sh
 
-.PHONY: laptops
+portable-arm32: ## build for 32-bit Arm with -Werror, and test the rules and parsers under qemu
+	@sh cmd/packaging/deps.sh install arm32
+	+@B='$(B)' MAKE='$(MAKE)' bash tests/e2e/platforms/arm32.sh
+
+.PHONY: laptops portable-arm32
