@@ -103,8 +103,12 @@ static void set_name(X509 *x509, int (*set)(X509 *, const X509_NAME *),
 
 static void set_time(ASN1_TIME *field, int64_t seconds, long default_offset_s)
 {
-    assert_non_null(seconds != 0 ? ASN1_TIME_set(field, (time_t)seconds)
-                                 : X509_gmtime_adj(field, default_offset_s));
+    /* Count in days, because a 32-bit time_t ends in 2038. */
+    const int days = (int)(seconds / 86400);
+
+    assert_non_null(seconds != 0
+                        ? ASN1_TIME_adj(field, 0, days, (long)(seconds % 86400))
+                        : X509_gmtime_adj(field, default_offset_s));
 }
 
 static void sign(X509 *x509, const char *issuer)
