@@ -31,7 +31,7 @@ expect() { # pattern for "exit code:output", clone, subcommand of cluster.sh or 
 start_in() { # clone
     mkdir -p "$work/$1"
     output=$(cd "$work/$1" && bash "$top/cmd/raftd/cluster.sh" up 2>&1) || fail "$output"
-    mapfile -t servers < <(cd "$work/$1" && cat "${CLUSTER_DIR:-build/cluster}"/node?.pid)
+    read -ra servers <<<"$(cd "$work/$1" && cat "${CLUSTER_DIR:-build/cluster}"/node?.pid | xargs)"
     "${restricted[@]}" test ! -e "/proc/${servers[0]}/fd/0" || fail "the server can be inspected"
 }
 expect_stopped() {
