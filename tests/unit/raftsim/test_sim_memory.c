@@ -13,7 +13,8 @@
 #include "raft/node/core_hooks.h"
 #include "tests/t.h"
 
-static volatile size_t too_much = SIZE_MAX / 2;
+/* A 32-bit process could get half of its address space. */
+static volatile size_t too_much = SIZE_MAX / 4 * 3;
 
 /* Runs `work` in a child process. Returns its exit code, or -1 if a signal
  * killed it. */
