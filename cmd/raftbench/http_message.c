@@ -38,6 +38,21 @@ size_t client_request_format_headers(const struct client_request *request,
     return (size_t)written;
 }
 
+/* Parses a length. Returns false if it is invalid or exceeds
+ * RESPONSE_MAX_BYTES. */
+static bool parse_length(const char *text, size_t bytes, size_t base,
+                         size_t *length)
+{
+    uint64_t number = 0;
+
+    if (!response_headers_parse_number(text, bytes, base, &number) ||
+        number > RESPONSE_MAX_BYTES) {
+        return false;
+    }
+    *length = (size_t)number;
+    return true;
+}
+
 /* Parses a chunked HTTP body. If `move` is true, also joins the chunks into one
  * contiguous body, in place. That destroys the chunk headers, so pass true only
  * once the whole body has arrived. */
@@ -56,9 +71,7 @@ static enum response_state parse_chunks(char *body, size_t bytes, bool move,
         }
         const size_t line_bytes = (size_t)(line_end - (body + at));
         if (line_bytes < 2 || line_end[-1] != '\r' ||
-            !response_headers_parse_number(body + at, line_bytes - 1, 16,
-                                           &size) ||
-            size > RESPONSE_MAX_BYTES) {
+            !parse_length(body + at, line_bytes - 1, 16, &size)) {
             return RESPONSE_INVALID;
         }
         at += line_bytes + 1;
@@ -105,7 +118,7 @@ static enum response_state parse_body(char *body, size_t here, bool ended,
          * closes. */
         return RESPONSE_INCOMPLETE;
     }
-    out->body_bytes = headers->has_length ? headers->length : here;
+    out->body_bytes = headers->has_length ? (size_t)headers->length : here;
     out->total_bytes += out->body_bytes;
     headers->keep_alive = headers->keep_alive && headers->has_length;
     if (here >= out->body_bytes) {
@@ -144,9 +157,7 @@ static enum response_state parse_value(const char *text, size_t bytes,
         return RESPONSE_COMPLETE;
     }
     if (line_bytes < 4 ||
-        !response_headers_parse_number(text + 1, line_bytes - 3, 10,
-                                       &out->body_bytes) ||
-        out->body_bytes > RESPONSE_MAX_BYTES) {
+        !parse_length(text + 1, line_bytes - 3, 10, &out->body_bytes)) {
         return RESPONSE_INVALID;
     }
     out->body = text + line_bytes;

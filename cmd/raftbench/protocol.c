@@ -224,13 +224,9 @@ bool protocol_is_ready(enum protocol protocol, int status, const char *body,
 static bool read_sequence(const char *value, size_t value_bytes,
                           uint64_t *sequence)
 {
-    size_t number = 0;
-    const bool good =
-        value_bytes >= VALUE_MIN_BYTES &&
-        response_headers_parse_number(value, VALUE_MIN_BYTES, 16, &number);
-
-    *sequence = number;
-    return good;
+    *sequence = 0;
+    return value_bytes >= VALUE_MIN_BYTES &&
+           response_headers_parse_number(value, VALUE_MIN_BYTES, 16, sequence);
 }
 
 static enum read_result etcd_read_answer(const char *body, size_t body_bytes,

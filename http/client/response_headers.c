@@ -12,7 +12,7 @@
 enum { MAX_BYTES = 16384 };
 
 bool response_headers_parse_number(const char *text, size_t bytes, size_t base,
-                                   size_t *number)
+                                   uint64_t *number)
 {
     static const char digits[] = "0123456789abcdef";
 
@@ -21,7 +21,7 @@ bool response_headers_parse_number(const char *text, size_t bytes, size_t base,
         const char *digit =
             memchr(digits, tolower((unsigned char)text[i]), base);
 
-        if (digit == NULL || *number > SIZE_MAX / 16 - 1) {
+        if (digit == NULL || *number > UINT64_MAX / 16 - 1) {
             return false;
         }
         *number = *number * base + (size_t)(digit - digits);
@@ -137,7 +137,7 @@ static bool parse_field(const struct field *field,
 static bool parse_status_line(const char *line, size_t bytes,
                               struct response_headers *headers)
 {
-    size_t status = 0;
+    uint64_t status = 0;
 
     if (bytes < 12 || memcmp(line, "HTTP/1.", 7) != 0 || line[8] != ' ' ||
         !response_headers_parse_number(line + 9, 3, 10, &status)) {

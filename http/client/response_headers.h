@@ -10,6 +10,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 enum headers_state {
     /* The blank line that ends the headers has not arrived yet. */
@@ -27,12 +28,12 @@ struct response_headers {
     bool keep_alive;
     bool is_chunked;
     bool has_length;
-    size_t length; /* Content-Length */
+    uint64_t length; /* Content-Length */
     /* The value of the Raft-Index header (a log index), or 0 if it is
      * missing. */
-    size_t index;
+    uint64_t index;
     /* The value of the X-Consul-Index header, or 0 if it is missing. */
-    size_t consul_index;
+    uint64_t consul_index;
     bool reports_staleness; /* X-Consul-LastContact is present */
     /* The Content-Type, Location, Raft-Error and Raft-Outcome headers. Each is
      * "" if the header is missing, too long, or not printable ASCII. */
@@ -50,6 +51,6 @@ enum headers_state response_headers_parse(const char *text, size_t bytes,
 /* Parses an unsigned number in the given base (at most 16). Returns false if
  * the text is empty, contains anything but digits, or is too large. */
 bool response_headers_parse_number(const char *text, size_t bytes, size_t base,
-                                   size_t *number);
+                                   uint64_t *number);
 
 #endif

@@ -90,7 +90,7 @@ static bool stream_body(struct leader_reply *reply, struct http_conn *from,
 {
     const uint8_t *chunk = reply->bytes + reply->headers.bytes;
     ssize_t count = (ssize_t)buffered_body_bytes(reply);
-    size_t left = reply->headers.length;
+    uint64_t left = reply->headers.length;
 
     /* The leader may have kept us waiting, so give the client as much time for
      * the transfer as it would get from the leader itself. */
@@ -104,8 +104,9 @@ static bool stream_body(struct leader_reply *reply, struct http_conn *from,
             return true;
         }
         chunk = reply->bytes;
-        count = http_conn_read(from, reply->bytes,
-                               left < BUFFER_BYTES ? left : BUFFER_BYTES);
+        count =
+            http_conn_read(from, reply->bytes,
+                           left < BUFFER_BYTES ? (size_t)left : BUFFER_BYTES);
     }
     return false;
 }

@@ -89,7 +89,7 @@ static uint64_t parse_value(const struct client *client)
         return 0;
     }
     const uint64_t number = strtoull(client->reply.body, &rest, 10);
-    const size_t padding = strtoull(rest, &rest, 10);
+    const size_t padding = strtoul(rest, &rest, 10);
     const char letter[] = {padding_of(number), '\0'};
 
     if (*rest != ' ' || strlen(rest + 1) != padding ||
