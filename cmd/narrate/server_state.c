@@ -133,7 +133,7 @@ void server_state_set_status(struct server_state *to,
     to->ticks_left = to->role == SERVER_ROLE_LEADER
                          ? status->heartbeat_ticks_left
                          : status->election_ticks_left;
-    to->entry_count = (size_t)status->last_index;
+    to->entry_count = status->last_index;
     to->last_term = status->last_term;
     if (to->role == SERVER_ROLE_LEADER) {
         set_peers(to, config, status);
@@ -158,9 +158,9 @@ struct server_state server_state_from_core(struct arena *arena,
     server_state_set_status(&to, status, config, c_new);
     to.entry_base =
         to.entry_count > MAX_ENTRIES ? to.entry_count - MAX_ENTRIES : 0;
-    to.entries = arena_calloc(arena, to.entry_count - to.entry_base,
+    to.entries = arena_calloc(arena, (size_t)(to.entry_count - to.entry_base),
                               sizeof(*to.entries));
-    for (size_t i = to.entry_base; i < to.entry_count; i++) {
+    for (raft_index i = to.entry_base; i < to.entry_count; i++) {
         const struct raft_entry *entry = raft_entry_at(core, i + 1);
 
         to.entries[i - to.entry_base] = server_state_entry_from(entry);
@@ -264,16 +264,17 @@ bool server_state_changed(const struct server_state *before,
 static void print_log(FILE *out, const struct server_state *server,
                       size_t max_entries)
 {
-    const size_t omitted = max_entries > 0 && server->entry_count > max_entries
-                               ? server->entry_count - max_entries
-                               : 0;
+    const raft_index omitted =
+        max_entries > 0 && server->entry_count > max_entries
+            ? server->entry_count - max_entries
+            : 0;
 
-    fprintf(out, ",\"first\":%zu,\"log\":[", omitted + 1);
-    for (size_t i = omitted; i < server->entry_count; i++) {
+    fprintf(out, ",\"first\":%llu,\"log\":[", (ull)omitted + 1);
+    for (raft_index i = omitted; i < server->entry_count; i++) {
         const struct server_state_entry *entry =
             &server->entries[i - server->entry_base];
 
-        fprintf(out, "%s[%llu,\"%c\",", json_separator(i - omitted),
+        fprintf(out, "%s[%llu,\"%c\",", json_separator((size_t)(i - omitted)),
                 (ull)entry->term, entry->mark);
         escape_json(out, entry->command);
         if (entry->voters != 0) {

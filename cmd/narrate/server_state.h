@@ -77,10 +77,10 @@ struct server_state {
     uint32_t ticks_left;
     /* The length of the log, including compacted entries. This equals the index
      * of the last entry. */
-    size_t entry_count;
+    raft_index entry_count;
     /* How many of the oldest log entries are omitted from `entries`. Only a
      * real server with a long log omits any; the simulator never does. */
-    size_t entry_base;
+    raft_index entry_base;
     /* The log. The entry with index i is entries[i - 1 - entry_base]. */
     struct server_state_entry *entries;
     /* The number of elements allocated for `entries`. The simulator allocates

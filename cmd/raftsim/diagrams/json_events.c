@@ -142,11 +142,11 @@ static void put_terms(struct json *json, const char *name,
 static void put_log_delta(struct json *json, const struct server_state *before,
                           const struct server_state *now)
 {
-    size_t shared = before == NULL ? 0 : before->entry_count;
+    size_t shared = before == NULL ? 0 : (size_t)before->entry_count;
     size_t compacted = 0;
 
     if (shared > now->entry_count) {
-        shared = now->entry_count;
+        shared = (size_t)now->entry_count;
     }
     while (compacted < now->entry_count && now->entries[compacted].term == 0) {
         compacted++;

@@ -138,15 +138,15 @@ static void print_sim_event(struct mermaid *m,
  * every change, so long logs are abbreviated, as in "(980 earlier) 1,1,2". */
 static void print_terms(FILE *out, const struct server_state *server)
 {
-    size_t omitted = 0;
+    raft_index omitted = 0;
 
     if (server->entry_count == 0) {
         fputc('-', out);
     } else if (server->entry_count > MAX_ENTRIES_SHOWN) {
         omitted = server->entry_count - MAX_ENTRIES_SHOWN;
-        fprintf(out, "(%zu earlier) ", omitted);
+        fprintf(out, "(%llu earlier) ", (ull)omitted);
     }
-    for (size_t i = omitted; i < server->entry_count; i++) {
+    for (raft_index i = omitted; i < server->entry_count; i++) {
         fprintf(out, "%s%llu", i == omitted ? "" : ",",
                 (ull)server->entries[i].term);
     }

@@ -49,7 +49,7 @@ static const char *dark_colour(raft_term term)
 int svg_log_columns(const struct server_state *state, bool with_role)
 {
     const size_t count =
-        state->entry_count < MAX_BOXES ? state->entry_count : MAX_BOXES;
+        state->entry_count < MAX_BOXES ? (size_t)state->entry_count : MAX_BOXES;
     const int boxes = (int)count * BOX;
     const int name = svg_text_width(state->config, CONFIG_FONT);
     const int role = with_role ? 11 * BAR_FONT * 62 / 100 : 0;
@@ -78,7 +78,7 @@ static void draw_log(const struct svg *svg, const struct server_state *state,
                      int x, int y)
 {
     const bool is_long = state->entry_count > MAX_BOXES;
-    const size_t shown = is_long ? MAX_BOXES : state->entry_count;
+    const size_t shown = is_long ? MAX_BOXES : (size_t)state->entry_count;
 
     if (shown == 0) {
         return;

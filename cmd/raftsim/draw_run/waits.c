@@ -111,10 +111,10 @@ static void print_commit(FILE *out, const struct server_state *leader)
         return;
     }
     fprintf(out,
-            "S%llu, the leader of term %llu, waits to commit entry %zu, from "
+            "S%llu, the leader of term %llu, waits to commit entry %llu, from "
             "term %llu. ",
-            (ull)leader->id, (ull)leader->current_term, leader->entry_count,
-            (ull)leader->last_term);
+            (ull)leader->id, (ull)leader->current_term,
+            (ull)leader->entry_count, (ull)leader->last_term);
     print_voters(out, leader);
     fprintf(out, "  commit_index=%llu match_index", (ull)leader->commit_index);
     for (raft_server_id id = 1; id <= CLUSTER_MAX_SERVERS; id++) {
@@ -140,11 +140,11 @@ static void print_follower(struct ending *e, const struct server_state *leader,
     if (peer->match_index < leader->entry_count) {
         fprintf(
             e->out,
-            "S%llu waits for S%llu to acknowledge entry %zu (match_index=%llu "
-            "next_index=%llu). S%llu's log ends at index %zu.\n",
-            (ull)leader->id, (ull)peer->id, leader->entry_count,
+            "S%llu waits for S%llu to acknowledge entry %llu (match_index=%llu "
+            "next_index=%llu). S%llu's log ends at index %llu.\n",
+            (ull)leader->id, (ull)peer->id, (ull)leader->entry_count,
             (ull)peer->match_index, (ull)peer->next_index, (ull)peer->id,
-            follower->entry_count);
+            (ull)follower->entry_count);
         print_exchange(e, leader->id, peer->id);
     } else if (server_state_is_running(follower) &&
                follower->commit_index < leader->commit_index) {
@@ -188,9 +188,9 @@ static void print_local_work(const struct ending *e,
                 (ull)server->id, server->writes);
     } else if (server->durable_index < server->entry_count) {
         fprintf(e->out,
-                "S%llu waits for entry %zu to become durable "
+                "S%llu waits for entry %llu to become durable "
                 "(durable_index=%llu), but its disk has no write pending.\n",
-                (ull)server->id, server->entry_count,
+                (ull)server->id, (ull)server->entry_count,
                 (ull)server->durable_index);
     }
     if (server->last_applied < server->commit_index) {

@@ -38,7 +38,7 @@ static size_t find_bucket(const struct intern *intern, const uint8_t *bytes,
                           size_t byte_count)
 {
     const size_t mask = intern->bucket_count - 1;
-    size_t bucket = explore_hash(bytes, byte_count, 0) & mask;
+    size_t bucket = (size_t)explore_hash(bytes, byte_count, 0) & mask;
 
     while (intern->buckets[bucket] != 0) {
         size_t other_count;

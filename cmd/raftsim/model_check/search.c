@@ -82,7 +82,7 @@ static uint64_t key_of(const struct explore_search *search,
 static size_t find_bucket(const uint64_t *keys, size_t bucket_count,
                           uint64_t key)
 {
-    size_t bucket = key & (bucket_count - 1);
+    size_t bucket = (size_t)key & (bucket_count - 1);
 
     while (keys[bucket] != 0 && keys[bucket] != key) {
         bucket = (bucket + 1) & (bucket_count - 1);

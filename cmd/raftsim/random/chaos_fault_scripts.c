@@ -38,7 +38,8 @@ static size_t pick_other(struct chaos *chaos, size_t server_index)
 {
     const size_t count = chaos->settings.server_count;
 
-    return (server_index + 1 + sim_random_below(&chaos->random, count - 1)) %
+    return (server_index + 1 +
+            (size_t)sim_random_below(&chaos->random, count - 1)) %
            count;
 }
 

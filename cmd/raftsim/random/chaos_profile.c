@@ -205,7 +205,7 @@ void chaos_choose_profile(struct chaos *chaos)
     p->duplication = coin(random) ? 0 : sim_random_below(random, 100);
     p->reordering = coin(random) ? 0 : sim_random_below(random, 500);
     p->long_delay = coin(random) ? 0 : sim_random_below(random, 100);
-    p->max_in_flight = server_count * (4 + sim_random_below(random, 8));
+    p->max_in_flight = server_count * (4 + (size_t)sim_random_below(random, 8));
     p->client_timeout_ticks =
         1 + sim_random_below(random, client_timeout_ticks);
     p->manual_disks = coin(random);

@@ -15,6 +15,7 @@
 
 #include "cmd/raftsim/cluster/sim_memory.h"
 #include "cmd/raftsim/replay/replay.h"
+#include "raft/base/numbers.h"
 #include "raft/image/image.h"
 #include "raft/storage/file_ops.h"
 
@@ -41,13 +42,14 @@ const char *traced_server_open(struct traced_server *t, const char *path)
         const int file = file_ops_posix.open(
             NULL, directory, trace_part_name(n + 1, name), O_RDONLY);
         const int64_t size = file < 0 ? -1 : file_ops_posix.size(NULL, file);
-        void *bytes = size <= 0 ? MAP_FAILED
-                                : mmap(NULL, (size_t)size, PROT_READ,
-                                       MAP_PRIVATE, file, 0);
+        const size_t length = (size_t)raft_min((uint64_t)size, SIZE_MAX);
+        void *bytes = size <= 0
+                          ? MAP_FAILED
+                          : mmap(NULL, length, PROT_READ, MAP_PRIVATE, file, 0);
 
         if (bytes != MAP_FAILED) {
             t->parts[t->part_count++] =
-                (struct trace_buffer){.bytes = bytes, .used = (size_t)size};
+                (struct trace_buffer){.bytes = bytes, .used = length};
             /* A missing file (ENOENT) is not an error, because the server
              * deletes its oldest trace files. */
         } else if (size != 0 && errno != ENOENT) {

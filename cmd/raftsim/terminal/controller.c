@@ -132,7 +132,7 @@ static void go_to_typed(struct controller *controller)
              controller->typed, timeline->event_count);
         return;
     }
-    go_to(controller, position);
+    go_to(controller, (size_t)position);
 }
 
 static void run_to_typed(struct controller *controller)

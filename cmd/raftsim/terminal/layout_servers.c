@@ -8,6 +8,7 @@
 
 #include "cmd/narrate/merge_lines.h"
 #include "cmd/raftsim/terminal/layout.h"
+#include "raft/base/numbers.h"
 
 typedef unsigned long long ull;
 
@@ -76,8 +77,8 @@ static struct cells measure(const struct cluster_state *cluster_state,
     for (size_t i = 0; i < cluster_state->server_count; i++) {
         const struct server_state *server = &cluster_state->servers[i];
 
-        cells.last = max_of(cells.last, server->entry_count);
-        for (size_t k = server->entry_count;
+        cells.last = raft_max(cells.last, server->entry_count);
+        for (raft_index k = server->entry_count;
              k > 0 && k + MAX_ENTRIES > server->entry_count; k--) {
             const struct server_state_entry *entry =
                 server_state_entry(server, k);
@@ -114,7 +115,7 @@ static struct cells fit(const struct timeline *timeline, size_t columns,
 {
     struct cells cells = measure(&timeline->now, true);
     const raft_index last =
-        max_of(cells.last, measure(&timeline->before, false).last);
+        raft_max(cells.last, measure(&timeline->before, false).last);
 
     if (cells_that_fit(&cells, columns, NARROW_LOG_COLUMN) < last) {
         cells = measure(&timeline->now, false);
@@ -132,7 +133,7 @@ static struct cells fit(const struct timeline *timeline, size_t columns,
         return cells;
     }
     if (*shift > last - cells.count) {
-        *shift = last - cells.count;
+        *shift = (size_t)(last - cells.count);
     }
     cells.first = last - cells.count + 1 - *shift;
     return cells;
@@ -245,7 +246,7 @@ static void put_log(struct canvas *canvas, const struct cells *cells,
                     const struct server_state *before,
                     const struct server_state *after)
 {
-    const size_t longer = max_of(before->entry_count, after->entry_count);
+    const raft_index longer = raft_max(before->entry_count, after->entry_count);
 
     for (size_t i = 0; i < cells->count && cells->first + i <= longer; i++) {
         canvas_move_to(canvas, cells->column + i * cell_width(cells));
