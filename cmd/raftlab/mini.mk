@@ -29,7 +29,7 @@ $(CONTROLLED_MINI): $(B)/controlled/%.o: %.c $(B)/flags
 run-tests: $(MINI_PROGRAMS)
 
 check-mini: $(B)/check_history ## test raftmini in lab 0's folder: solutions, hints, experiments and faults
-	@sh cmd/packaging/deps.sh install mini patch step
+	@sh cmd/packaging/deps.sh install mini patch step terminal
 	@B='$(B)' MAKE='$(MAKE)' bash tests/e2e/labs/mini.sh
 
 $(B)/check_history: $(B)/tests/e2e/lib/check_history.o $(CORE_LIBRARIES)
