@@ -116,6 +116,8 @@ clean() { # build directory
             stop "$cluster" || true
         done
     for cluster in "$1"/*/; do
+        # A server may outlive its pid file.
+        [ ! -e "${cluster}node1/lock" ] || [ -e "${cluster}node1.pid" ] || stop "${cluster%/}" || true
         outside=$(target_of "${cluster%/}") || continue
         case $outside in /*/raft-cluster.????????) ;; *) continue ;; esac # the user's own
         [ -d "$outside" ] || continue

@@ -47,7 +47,10 @@ expect '0:All nodes are already running*' original up
 cp -RP "$work/original" "$work/copy"
 expect '1:*left alone node1*0 nodes stopped*' copy down
 expect '0:*' copy clean
-is_up 1 || fail "the copy has stopped the original's server"
+cp -al "$work/original" "$work/hard-linked"
+expect '2:*cannot tell*0 nodes stopped*' hard-linked down
+rm -r "$work/hard-linked"
+is_up 1 || fail "a copy has stopped the original's server"
 mv "$work/original" "$work/renamed"
 expect '0:1 node stopped*' renamed down
 expect_stopped
@@ -79,6 +82,8 @@ expect "0:*rm -rf $data" linked clean
 # ---- The same holds for a pid that means nothing here, as in another container ------
 start_in renamed
 echo $$ >"$work/renamed/build/cluster/node1.pid"
+expect '1:*cannot tell*may still use the data*' renamed clean
+rm "$work/renamed/build/cluster/node1.pid"
 expect '1:*cannot tell*may still use the data*' renamed clean
 echo "${servers[0]}" >"$work/renamed/build/cluster/node1.pid"
 expect '0:1 node stopped*' renamed down
