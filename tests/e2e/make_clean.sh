@@ -23,7 +23,7 @@ END
 
 run_make() { # arguments
     exit_code=0
-    output=$(make -s -j2 -C "$tree" B=build "$@" 2>&1) || exit_code=$?
+    output=$(make -s "${jobs[@]}" -C "$tree" B=build "$@" 2>&1) || exit_code=$?
 }
 
 for makefile in Makefile cmd/raftlab/handout/lab0.mk; do
@@ -34,6 +34,10 @@ for makefile in Makefile cmd/raftlab/handout/lab0.mk; do
             mkdir -p "$tree/${file%/*}" && cp "$file" "$tree/$file"
         done
     cp "$makefile" "$tree/Makefile"
+    # The main Makefile adds -j itself, for this many CPUs.
+    echo 'echo 2' >"$tree/cmd/packaging/capacity.sh"
+    jobs=()
+    [[ $makefile == Makefile ]] || jobs=(-j2)
     cat "$work/goals.mk" >>"$tree/cmd/raftlab/step/step.mk"
     touch "$tree"/build/{left,right,old}
 
