@@ -57,8 +57,8 @@ struct sessions {
     raft_index delayed_index;
 };
 
-/* Returns true if this server is the leader. Call this before each batch of
- * writes, because it also resets the per-batch state.
+/* Returns true if this server is the leader. Call this before each event loop
+ * iteration's writes, because it also resets has_earlier_lock.
  *
  * A newly elected leader does not know when clients last renewed their
  * sessions. On such a leader, this function restarts every session's expiry
