@@ -103,7 +103,8 @@ place() { # a cluster's directory
 # Stops this clone's servers. Fails if a pid file names a running server of another clone,
 # and exits if a server may be ours but cannot be stopped.
 stop() { # a cluster's directory
-    CLUSTER_DIR=$1 bash "${0%data_dir.sh}../raftd/cluster.sh" down >/dev/null </dev/null && return
+    CLUSTER_DIR=$1 UNDECIDED_STATUS=2 bash "${0%data_dir.sh}../raftd/cluster.sh" down \
+        >/dev/null </dev/null && return
     [ $? != 2 ] || fail "the cleaning ends here, because a server may still use the data in $1"
     return 1
 }

@@ -48,7 +48,7 @@ cp -RP "$work/original" "$work/copy"
 expect '1:*left alone node1*0 nodes stopped*' copy down
 expect '0:*' copy clean
 cp -al "$work/original" "$work/hard-linked"
-expect '2:*cannot tell*0 nodes stopped*' hard-linked down
+expect '1:*cannot tell*0 nodes stopped*' hard-linked down
 rm -r "$work/hard-linked"
 is_up 1 || fail "a copy has stopped the original's server"
 mv "$work/original" "$work/renamed"
@@ -70,7 +70,7 @@ mkdir -p "$data" "$work/linked/build"
 ln -s "$data" "$work/linked/build/cluster"
 start_in linked
 expect '0:*cannot tell*node1 * [?] Leader *' linked status
-expect '2:*cannot tell*0 nodes stopped*' linked down
+expect '1:*cannot tell*0 nodes stopped*' linked down
 expect '1:*cannot tell*may still use the data in build/cluster' linked clean
 is_up 1 || fail "a server of unknown ownership was stopped"
 [[ -e $data/node1/identity && -e $data/node1.pid ]] || fail "its files were deleted"
