@@ -175,7 +175,7 @@ TURNS_TEST(waiting_lock_meets_the_lock_delay_of_a_holder_that_expires_meanwhile)
     assert_unapplied("DE");
     apply(2);
     iterate();
-    /* The lock is refused, and so no longer holds up the end behind it. */
+    /* Once the lock is refused, the second destroy request is proposed. */
     assert_unapplied("E");
     apply(1);
     finish_clients();
