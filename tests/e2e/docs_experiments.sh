@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: MIT
 #
-# docs_experiments.sh - runs the three experiments of docs/membership.md in one `make cluster`.
+# docs_experiments.sh - runs the three experiments of docs/cluster.md in one `make cluster`.
 # Its output must have the manual's lines, be in causal order, and agree with the servers' logs.
 # shellcheck source-path=SCRIPTDIR source=lib/e2e.bash
 . "$(dirname "$0")/lib/e2e.bash"
@@ -49,7 +49,7 @@ has_expected_lines() {
         END { exit found < count }' "$work/expected" "$work/narration"
 }
 
-manual() { sed -n '/^## Three experiments/,/^## /p' docs/membership.md; }
+manual() { sed -n '/^## Three experiments/,/^## /p' docs/cluster.md; }
 manual | grep '^node[0-9] ' >"$work/expected"
 # The manual's commands, with this test's programs, ports and directory.
 # shellcheck disable=SC2016 # the variables are expanded when the commands run
@@ -63,7 +63,7 @@ manual | sed -n -e 's/^```text/    record_logs/' -e 's/^    //p' |
 
 SLOW=10 bash cmd/raftd/cluster.sh run >"$work/narration" 2>&1 &
 narrator=$!
-wait_until 30 grep -qs '#three-experiments-with-make-cluster' "$work/narration" ||
+wait_until 30 grep -qs 'docs/cluster.md#three-experiments' "$work/narration" ||
     fail "the banner does not point to the experiments: $(<"$work/narration")"
 # shellcheck source=/dev/null
 . "$work/commands" >"$work/answers" 2>&1
