@@ -108,19 +108,14 @@ static bool is_forced(const struct http_request *request)
 }
 
 void membership_change(struct http_request *request,
-                       enum request_change_kind change,
-                       const struct request_member *members, size_t count,
+                       struct request_params change,
                        struct request_result *result)
 {
+    change.type = REQUEST_CHANGE_MEMBERS;
+    change.force = is_forced(request);
     request_extend_deadline(request, MEMBERSHIP_TIMEOUT_FACTOR);
-    request_submit_and_wait(
-        request->http->request_queue,
-        &(struct request_params){.type = REQUEST_CHANGE_MEMBERS,
-                                 .change = change,
-                                 .members = members,
-                                 .member_count = count,
-                                 .force = is_forced(request)},
-        request->deadline_ns, result);
+    request_submit_and_wait(request->http->request_queue, &change,
+                            request->deadline_ns, result);
     if (result->outcome == REQUEST_UNKNOWN && result->reason[0] == 0) {
         error_format_message(ERR_CHANGE_TIMEOUT, "", result->reason,
                              sizeof(result->reason));
@@ -222,7 +217,11 @@ int membership_add(struct http_request *request, const char *name,
     if (reason != NULL) {
         return reject(request, ERR_INVALID_PARAMETER, reason);
     }
-    membership_change(request, REQUEST_MEMBERS_ADD, &member, 1, &result);
+    membership_change(request,
+                      (struct request_params){.change = REQUEST_MEMBERS_ADD,
+                                              .members = &member,
+                                              .member_count = 1},
+                      &result);
     return respond_if_failed(request, &result);
 }
 
@@ -257,7 +256,12 @@ int membership_remove(struct http_request *request, const char *name)
                                                   : ERR_AMBIGUOUS_MEMBER,
                           reason);
         }
-        membership_change(request, REQUEST_MEMBERS_REMOVE, &member, 1, &result);
+        membership_change(
+            request,
+            (struct request_params){.change = REQUEST_MEMBERS_REMOVE,
+                                    .members = &member,
+                                    .member_count = 1},
+            &result);
     }
     return respond_if_failed(request, &result);
 }

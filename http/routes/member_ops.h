@@ -51,10 +51,9 @@ const char *membership_parse_member(const char *name, const char *raft,
  * catch up.
  *
  * With ?force in the query, the change is made even if the new configuration
- * has no reachable quorum. */
+ * has no reachable quorum. The caller need not set change.type. */
 void membership_change(struct http_request *request,
-                       enum request_change_kind change,
-                       const struct request_member *members, size_t count,
+                       struct request_params change,
                        struct request_result *result);
 
 /* Finds a member by name, id or Raft address. Sets *id if the result is

@@ -170,6 +170,9 @@ struct request_params {
     /* Change the membership even if the leader cannot reach a majority of the
      * resulting configuration. */
     bool force;
+    /* True if this addition or removal of one server stands for a whole list.
+     * Like a list, it does not wait for another server to catch up. */
+    bool is_from_list;
     /* True if the caller requests a snapshot in order to copy it as a
      * backup. */
     bool is_backup;

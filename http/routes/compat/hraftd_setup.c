@@ -101,8 +101,11 @@ static int add_all(const struct job *job)
         members[i] = setup->servers[i].member;
     }
     do {
-        membership_change(job->request, REQUEST_MEMBERS_ADD, members,
-                          setup->count, &result);
+        membership_change(job->request,
+                          (struct request_params){.change = REQUEST_MEMBERS_ADD,
+                                                  .members = members,
+                                                  .member_count = setup->count},
+                          &result);
     } while (is_leaderless(job, &result) &&
              http_sleep_before_retry(job->request->http, until_ns));
     return result.outcome == REQUEST_DONE ? 0

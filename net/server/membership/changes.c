@@ -300,6 +300,25 @@ static void reject_outdated_list(struct server *server)
     }
 }
 
+/* A catch-up can outlast the client's deadline by far. A request that repeats
+ * an earlier change keeps waiting, because that change has not failed. */
+static void reject_behind_learner(struct server *server)
+{
+    struct changes *c = &server->changes;
+    const struct raft_config *config = raft_node_config(server->node);
+
+    for (size_t i = c->waiting_count; i-- > 0;) {
+        const struct request *request = c->waiting[i].request;
+        const struct request_params *params = request_params_of(request);
+
+        if (params->is_from_list && raft_config_has_learners(config) &&
+            (target_config_slot(config, params->members) < 0) ==
+                is_kind(request, REQUEST_MEMBERS_ADD)) {
+            reject_list(server, take(c, i).request);
+        }
+    }
+}
+
 /* ---- Functions that start and advance membership changes ----------------- */
 
 static void start_change(struct server *server,
@@ -321,9 +340,11 @@ static void start_change(struct server *server,
     c->wanted.change_id = ++c->last_change_id;
     /* A list is sent only once, so its wait must not shorten its time to reach
      * new servers. */
-    new_members_discover(server, is_kind(request, REQUEST_MEMBERS_SET)
-                                     ? net_clock_ns()
-                                     : queued->since_ns);
+    new_members_discover(server,
+                         is_kind(request, REQUEST_MEMBERS_SET) ||
+                                 request_params_of(request)->is_from_list
+                             ? net_clock_ns()
+                             : queued->since_ns);
     /* Stop waiting for the new servers to connect when the client's deadline
      * arrives. That way the client gets an error that explains the failure,
      * instead of a bare timeout. */
@@ -362,6 +383,7 @@ void changes_poll(struct server *server)
         }
         reject_outdated_list(server);
         if (c->request != NULL) {
+            reject_behind_learner(server);
             return;
         }
         /* Moves go first, because retried joins may never let the queue empty.

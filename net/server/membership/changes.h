@@ -111,6 +111,11 @@ bool address_update_build(const struct server *server,
 
 /* ---- target_config.c ----------------------------------------------------- */
 
+/* Finds the requested member by id, or by address if no id was given. Returns
+ * its position in config->members, or -1 if it is not there. */
+int target_config_slot(const struct raft_config *config,
+                       const struct request_member *requested);
+
 /* Computes the member list that a membership request asks for, and stores it in
  * server->changes.wanted. If the request is impossible, returns false and
  * explains why in `reason`. A request that changes nothing is valid. */

@@ -276,7 +276,8 @@ static enum new_members_state identify(struct server *server, size_t i,
                     member->address, member->address);
     }
     if (new_members_is_listed(&c->wanted, peer.responder_id, i)) {
-        if (request_params_of(c->request)->change != REQUEST_MEMBERS_ADD) {
+        if (request_params_of(c->request)->change != REQUEST_MEMBERS_ADD ||
+            request_params_of(c->request)->is_from_list) {
             return fail(reason, bytes, LISTED_TWICE, member->address);
         }
         merge_duplicate(server, i, peer.responder_id);
@@ -400,7 +401,8 @@ static enum new_members_state switch_foreign_servers(struct server *server,
             return fail(reason, bytes,
                         "%s has a cluster of its own and stays in it: %s "
                         "belongs to another cluster, and refused to join. To "
-                        "add it, restart it with an empty data directory",
+                        "add it, restart it with an empty data directory, "
+                        "which loses its data",
                         member->address, member->address);
         }
         snprintf(reason, bytes,

@@ -7,10 +7,8 @@
 
 #include "net/server/server.h"
 
-/* Finds the requested member by id, or by address if no id was given. Returns
- * its position in config->members, or -1 if it is not there. */
-static int slot_of(const struct raft_config *config,
-                   const struct request_member *requested)
+int target_config_slot(const struct raft_config *config,
+                       const struct request_member *requested)
 {
     for (size_t slot = 0; slot < config->member_count; slot++) {
         const struct raft_member *member = &config->members[slot];
@@ -190,7 +188,7 @@ static bool build_set(struct server *server,
 
     for (size_t i = 0; i < params->member_count; i++) {
         const struct request_member *requested = &params->members[i];
-        const int slot = slot_of(config, requested);
+        const int slot = target_config_slot(config, requested);
 
         if (slot < 0 ||
             target_config_is_replaced(server, &config->members[slot])) {
