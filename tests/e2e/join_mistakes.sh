@@ -29,7 +29,7 @@ start 1 -bootstrap
 expect_eventual_body "a write" true -XPUT "http://${http[1]}/v1/kv/k" -d mine
 kill_node 1
 start 1 -bootstrap -join "${http[2]}"
-expect_warning 1 "$alone.*ignored=-join.*keep it.* -join ${http[1]},.*empty.*loses"
+expect_warning 1 "$alone.*ignored=-join.*hold no data, keep it.* -join ${http[1]},.*put --json.*empty.*loses"
 kill_node 1
 start 1 --peers "${raft[1]},${raft[2]},${raft[3]}"
 expect_warning 1 "$alone.*ignored=--peers"
@@ -48,6 +48,14 @@ read -ra advice <<<"$(sed -n 's/.* remove_with="\(.*\)"$/\1/p' "${log[4]}")"
 wait_until 10 has_members 4 || fail "node 4 is not a member"
 wait_until 10 shrinks_to 3 "${advice[@]}" || fail "this does not work: ${advice[*]}"
 assert_equal "members" "$(get_json_field 1 /cluster raft)" "${raft[1]} ${raft[2]} ${raft[4]}"
+
+# ---- The replaced machine boots again, and joins --------------------------------
+start 3 -join "${http[1]}"
+expect_warning '[124]' "same name.*older=${raft[4]} newer=${raft[3]}\$"
+wait_until 10 is_ready 3 || fail "node 3 does not join again"
+kill_node 3
+wait_until 10 shrinks_to 3 raftctl --server "${http[1]}" --yes member remove "${raft[3]}" ||
+    fail "node 3 cannot be removed again"
 
 # ---- Two unreachable joiners keep the leader busy without a gap ----------------
 for i in 5 6; do

@@ -106,8 +106,11 @@ static const char *name_of(const struct server *server,
                                    : member_names_announced(server, member->id);
 }
 
+/* The older member may be the replacement, if the machine that it replaced has
+ * joined again. So there is no command to remove one that is known to run. */
 static void warn_of_namesake(const struct server *server,
-                             const struct raft_member *older)
+                             const struct raft_member *older,
+                             const struct raft_member *newer)
 {
     char remove[ADDRESS_BYTES + 64] = "replica_remove() with its address";
     struct log_line line;
@@ -119,10 +122,15 @@ static void warn_of_namesake(const struct server *server,
     }
     log_begin(&line, LOG_WARN,
               "two members have the same name: the older one still counts "
-              "towards the quorum, so remove it if it is gone for good");
+              "towards the quorum, so remove it if it is gone for good. If "
+              "both run, stop the unwanted one, and remove it by its address");
     log_text(&line, "name", name_of(server, older));
     log_text(&line, "older", older->address);
-    log_text(&line, "remove_with", remove);
+    log_text(&line, "newer", newer->address);
+    if (!is_self(server, older->id) &&
+        net_protocol_version_of(server->net, older->id) == 0) {
+        log_text(&line, "remove_with", remove);
+    }
     log_end(&line);
 }
 
@@ -140,7 +148,8 @@ void member_names_warn_of_duplicates(const struct server *server, bool leads)
         for (size_t older = 0; *name != '\0' && older < newer; older++) {
             if ((leads || is_self(server, config->members[newer].id)) &&
                 strcmp(name, name_of(server, &config->members[older])) == 0) {
-                warn_of_namesake(server, &config->members[older]);
+                warn_of_namesake(server, &config->members[older],
+                                 &config->members[newer]);
             }
         }
     }
