@@ -17,7 +17,7 @@
 enum { FAULT_MAX_DELAY_MS = 60000 };
 
 struct injected_faults {
-    /* Messages to these servers are dropped. */
+    /* Messages to these servers are dropped. Written under `lock`. */
     _Atomic raft_server_id blocked_peers[RAFT_MAX_SLOTS];
     /* The extra delay added to each disk flush. */
     atomic_uint disk_delay_ms;

@@ -112,6 +112,7 @@ bool faults_poll(struct raftd *raftd)
         return true;
     }
     if (atomic_load(&injector->lab.crash_requested)) {
+        event_file_crash(raftd);
         crash();
     }
     if (raftd->server.node != NULL &&

@@ -162,9 +162,11 @@ int lab_put(struct http_request *request)
             "example, this server is disconnected from node2, has a disk delay "
             "of 200 ms (at most 60000), and is not paused");
     }
+    (void)pthread_mutex_lock(&lab->lock);
     for (size_t i = 0; i < RAFT_MAX_SLOTS; i++) {
         atomic_store(&lab->blocked_peers[i], blocked_peers[i]);
     }
+    (void)pthread_mutex_unlock(&lab->lock);
     atomic_store(&lab->disk_delay_ms, disk_delay_ms);
     atomic_store(&lab->paused, paused != 0);
     status = respond_with_writer(request, write_lab, lab);
