@@ -41,6 +41,11 @@ record_logs() {
     done
 }
 
+status_names_node4() {
+    raftctl transfer node4 && cluster status && [[ $output == *'the leader is node4 at'* ]]
+}
+check_status() { wait_until 10 status_names_node4 || fail "status: $output"; }
+
 # Succeeds if the output has the expected lines in order, apart from indexes, terms and winners.
 has_expected_lines() {
     awk '{ sub(/^node[0-9]/, ""); gsub(/ [0-9]+/, " N") }
@@ -56,7 +61,7 @@ manual | grep '^node[0-9] ' >"$work/expected"
 manual | sed -n -e 's/^```text/    record_logs/' -e 's/^    //p' |
     sed -e 's|PATH="[^ ]* ||; s|build/cluster|"$CLUSTER_DIR"|g; s/^sleep .*/wait_for_timeout/' \
         -e 's|^make cluster-up|bash cmd/raftd/cluster.sh up|' \
-        -e 's/^raftctl.* remove node4/record_logs; &/' \
+        -e 's/^raftctl.* remove node4/record_logs; check_status; &/' \
         -e "s/'\(127[^']*\)'/\"\1\"/" \
         -e 's/:808\([1-4]\)/:$((HTTP_BASE + \1 - 1))/g' \
         -e 's/:908\([1-4]\)/:$((RAFT_BASE + \1 - 1))/g' >"$work/commands"

@@ -11,10 +11,6 @@ export RAFTD NODES=2 CLUSTER_DIR=$work/it HTTP_BASE=$((port + 1)) RAFT_BASE=$((p
 unset SLOW ALSO_BASE
 http[1]=$host:$HTTP_BASE http[2]=$host:$((HTTP_BASE + 1)) http[3]=$host:$((port + 22))
 
-cluster() { # subcommand; sets $exit_code and $output
-    exit_code=0
-    output=$(bash cmd/raftd/cluster.sh "$1" 2>&1) || exit_code=$?
-}
 stop_all_processes() { cluster down; }
 node2_is_down() { ! is_up 2 && ! { : <"/dev/tcp/$host/$((RAFT_BASE + 1))"; } 2>/dev/null; }
 crash_node2() {
@@ -34,7 +30,7 @@ crash_node2
 SLOW=6 ALSO_BASE='' cluster up
 expect_node2 "a restart with other settings" 180 000
 crash_node2
-cluster up
+NODES='' cluster up
 expect_node2 "a restart" 210 200
 NODES=3 cluster up
 assert_matches "more NODES" "$exit_code:$output" '1:*already running*add a member*docs/*'
@@ -44,6 +40,8 @@ removes_node1() {
     [[ $(member_count 2) == 1 ]]
 }
 wait_until 10 removes_node1 || fail "node1 cannot be removed"
+status_says() { cluster status && [[ $output == *$1* ]]; }
+wait_until 10 status_says 'node1 was removed' || fail "status: $output"
 cluster down
 cluster up
 expect_node2 "a start after a stop" 30 000
