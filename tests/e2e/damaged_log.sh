@@ -17,7 +17,11 @@ expect_eventual_body "a write" true -XPUT -d 1 "http://${http[leader]}/v1/kv/a"
 for i in 1 2 3; do
     expect_eventual_body "a read at node $i" 1 "http://${http[i]}/v1/kv/a?raw&stale"
 done
-for i in 1 2 3; do kill_node "$i"; done
+# A damaged server would vote for a log from a later term than its own. So node 3, which stays
+# intact, stops first, and a write then brings both others to at least its log's last term.
+kill_node 3
+expect_eventual_body "a write without node 3" true -XPUT -d 2 "http://${http[1]}/v1/kv/b"
+for i in 1 2; do kill_node "$i"; done
 
 # ---- Two of three logs are damaged, so there is no leader ----------------------
 for i in 1 2; do
