@@ -351,6 +351,8 @@ static void start_change(struct server *server,
     if (request_params_of(request)->until_ns != 0) {
         c->new_members_deadline_ns = raft_min(
             c->new_members_deadline_ns, request_params_of(request)->until_ns);
+        c->switch_deadline_ns = raft_min(c->switch_deadline_ns,
+                                         request_params_of(request)->until_ns);
     }
     c->quorum_deadline_ns = raft_min(net_clock_ns() + QUORUM_WAIT_S * NS_PER_S,
                                      c->new_members_deadline_ns);

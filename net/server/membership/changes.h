@@ -72,6 +72,9 @@ struct changes {
     /* The deadline for the new servers to accept the leader's connection and
      * report their ids. */
     uint64_t new_members_deadline_ns;
+    /* The later deadline for them to leave their own clusters. That takes
+     * many fsyncs, so it may use all the time that the request has left. */
+    uint64_t switch_deadline_ns;
     /* The membership change fails if a majority of the new configuration is
      * still unreachable at this time. */
     uint64_t quorum_deadline_ns;

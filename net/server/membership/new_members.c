@@ -17,7 +17,7 @@
 enum {
     /* The longest that we wait for a new server to answer our connection. */
     DIAL_S = 6,
-    /* How long we wait for a server that is being added to leave its own
+    /* The least that we wait for a server that is being added to leave its own
      * cluster, once we have asked it to. A server may have its own cluster
      * because it was started with --bootstrap or --restore. */
     SWITCH_S = 3,
@@ -174,10 +174,10 @@ void new_members_discover(struct server *server, uint64_t since_ns)
     const uint64_t now = net_clock_ns();
 
     c->switch_requested = false;
+    c->switch_deadline_ns = since_ns + (DIAL_S + SWITCH_S) * NS_PER_S;
     c->new_members_deadline_ns =
         raft_max(now + MIN_DIAL_MS * NS_PER_MS,
-                 raft_min(now + DIAL_S * NS_PER_S,
-                          since_ns + (DIAL_S + SWITCH_S) * NS_PER_S));
+                 raft_min(now + DIAL_S * NS_PER_S, c->switch_deadline_ns));
     if (new_members_is_listed(&c->wanted, 0, SIZE_MAX)) {
         dial(server, false);
     }
@@ -378,7 +378,8 @@ static void ask_to_switch(struct server *server)
      * servers that had just left theirs to join us. */
     server_finalize_cluster_id(server);
     c->switch_requested = true;
-    c->new_members_deadline_ns = net_clock_ns() + SWITCH_S * NS_PER_S;
+    c->new_members_deadline_ns =
+        raft_max(c->switch_deadline_ns, net_clock_ns() + SWITCH_S * NS_PER_S);
     dial(server, true);
 }
 
@@ -407,7 +408,7 @@ static enum new_members_state switch_foreign_servers(struct server *server,
         }
         snprintf(reason, bytes,
                  "%s has not left its own cluster in time: the leader asked %s "
-                 "to join this cluster, but it still runs a separate one. "
+                 "to join this cluster, but it has not confirmed that yet. "
                  "Check that server's log messages, then try again",
                  member->address, member->address);
         return NEW_MEMBERS_WAITING;

@@ -98,6 +98,22 @@ TEST_AROUND(adding_an_unresponsive_server_fails_before_the_client_times_out,
     }
 }
 
+/* Leaving a cluster takes many fsyncs, and so several seconds on a slow disk.
+ */
+TEST_AROUND(new_server_gets_most_of_the_clients_time_to_leave_its_own_cluster,
+            set_up, tear_down)
+{
+    struct test_peer *slow = test_peer_create_open(9, CLUSTER + 1);
+    const uint64_t start_ns = net_clock_ns();
+    char reason[256];
+
+    strcpy(silent_address, slow->listen);
+    assert_int_equal(wait_for_decision(0, 0, reason, sizeof(reason)),
+                     NEW_MEMBERS_FAILED);
+    assert_contains(reason, "has not left its own cluster in time");
+    assert_true(net_clock_ns() - start_ns >= (CLIENT_MS - 1000) * NS_PER_MS);
+}
+
 /* The leader connects to the member's address, to see whether a different
  * server now runs there. If nothing responds, it keeps the member's ID and
  * proceeds. */
