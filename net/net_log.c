@@ -37,6 +37,27 @@ const char *net_error_text(struct net *net, int error)
     return net->error_text;
 }
 
+const char *net_message_name(enum raft_message_type type)
+{
+    switch (type) {
+    case RAFT_REQUEST_VOTE:
+        return "RequestVote";
+    case RAFT_REQUEST_VOTE_RESULT:
+        return "RequestVoteResult";
+    case RAFT_APPEND_ENTRIES:
+        return "AppendEntries";
+    case RAFT_APPEND_ENTRIES_RESULT:
+        return "AppendEntriesResult";
+    case RAFT_TIMEOUT_NOW:
+        return "TimeoutNow";
+    case RAFT_INSTALL_SNAPSHOT:
+        return "InstallSnapshot";
+    case RAFT_INSTALL_SNAPSHOT_RESULT:
+        return "InstallSnapshotResult";
+    }
+    return "unknown";
+}
+
 static size_t host_bytes(const char *from)
 {
     const char *const colon = strrchr(from, ':');

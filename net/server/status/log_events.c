@@ -7,27 +7,6 @@
 
 #include "net/server/server.h"
 
-static const char *message_name(enum raft_message_type type)
-{
-    switch (type) {
-    case RAFT_REQUEST_VOTE:
-        return "RequestVote";
-    case RAFT_REQUEST_VOTE_RESULT:
-        return "RequestVoteResult";
-    case RAFT_APPEND_ENTRIES:
-        return "AppendEntries";
-    case RAFT_APPEND_ENTRIES_RESULT:
-        return "AppendEntriesResult";
-    case RAFT_TIMEOUT_NOW:
-        return "TimeoutNow";
-    case RAFT_INSTALL_SNAPSHOT:
-        return "InstallSnapshot";
-    case RAFT_INSTALL_SNAPSHOT_RESULT:
-        return "InstallSnapshotResult";
-    }
-    return "unknown";
-}
-
 /* ---- Logging each Raft message, at level debug --------------------------- */
 
 static void log_message(const char *what, const struct raft_message *message)
@@ -35,7 +14,7 @@ static void log_message(const char *what, const struct raft_message *message)
     struct log_line line;
 
     log_begin(&line, LOG_DEBUG, what);
-    log_text(&line, "type", message_name(message->type));
+    log_text(&line, "type", net_message_name(message->type));
     log_id(&line, "from", message->from);
     log_id(&line, "to", message->to);
     log_u64(&line, "message_term", message->term);
