@@ -201,6 +201,7 @@ struct server_machine kv_machine(struct raftd *raftd)
                                    .save = save,
                                    .release = release,
                                    .load = load,
+                                   .snapshot_version = KV_NEWEST_VERSION,
                                    .discard = discard,
                                    .entry_type = kv_command_entry_type,
                                    .adds_data = adds_data,

@@ -62,6 +62,9 @@ struct server_machine {
     void *(*load)(void *self, const struct raft_snapshot *snapshot,
                   uint64_t byte_count, snapshot_read_fn *get, void *from,
                   char *reason, size_t reason_bytes);
+    /* If a snapshot's first byte is its format version, this is the newest one
+     * that load() reads. Otherwise it is 0. */
+    uint8_t snapshot_version;
     /* Frees a state that load() built from a snapshot, if the server decides
      * not to use that state. May run on any thread. */
     void (*discard)(void *loaded);

@@ -26,6 +26,11 @@ static int refuse(int code, const struct raftd_options *options,
 static int print_error(int code, const struct storage_error *error)
 {
     fprintf(stderr, "raftd: %s\n", error->text);
+    if (error->problem == STORAGE_EVERSION) {
+        fputs("raftd: the data directory has an unsupported format: use the "
+              "software version that wrote the directory\n",
+              stderr);
+    }
     return code;
 }
 
@@ -35,6 +40,24 @@ static const char *address_of(const struct recovered_state *recovered_state,
     return recovered_state_address(
         recovered_state,
         options->raft_advertise_given ? options->server.raft_advertise : NULL);
+}
+
+/* Also loads the keys, so that a snapshot that this program cannot read is
+ * found before any file is changed. */
+static int examine(const struct recovery_directory *directory,
+                   struct recovered_state *recovered_state)
+{
+    struct recovery_machine machine;
+    struct storage_error error;
+
+    if (!kv_recovery_open(&machine)) {
+        return EXIT_IO;
+    }
+    const int code =
+        recovery_examine(directory, &machine, recovered_state, &error);
+
+    kv_recovery_close(&machine);
+    return code == 0 ? 0 : print_error(code, &error);
 }
 
 static int create_cluster(const struct recovery_directory *directory,
@@ -97,11 +120,10 @@ int force_new_cluster_with_ops(const struct raftd_options *options,
     const struct recovery_directory directory = {options->server.directory,
                                                  ops};
     struct recovered_state recovered_state;
-    struct storage_error error;
-    int code = recovery_examine(&directory, NULL, &recovered_state, &error);
+    int code = examine(&directory, &recovered_state);
 
     if (code != 0) {
-        return print_error(code, &error);
+        return code;
     }
     recovery_report_state(&recovered_state, options->server.directory, out);
     report_damage(&recovered_state, out);

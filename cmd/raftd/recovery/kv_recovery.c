@@ -52,16 +52,17 @@ bool kv_recovery_open(struct recovery_machine *machine)
      * the struct raftd, because these callbacks do not use it. */
     const struct server_machine of_server = kv_machine(NULL);
 
-    *machine =
-        (struct recovery_machine){.machine = {.self = kv_create(),
-                                              .apply = apply,
-                                              .hold = hold,
-                                              .install = install,
-                                              .save = of_server.save,
-                                              .release = of_server.release,
-                                              .load = of_server.load,
-                                              .discard = of_server.discard},
-                                  .rebase = rebase};
+    *machine = (struct recovery_machine){
+        .machine = {.self = kv_create(),
+                    .apply = apply,
+                    .hold = hold,
+                    .install = install,
+                    .save = of_server.save,
+                    .release = of_server.release,
+                    .load = of_server.load,
+                    .snapshot_version = of_server.snapshot_version,
+                    .discard = of_server.discard},
+        .rebase = rebase};
     if (machine->machine.self == NULL) {
         fputs("raftd: out of memory\n", stderr);
         return false;

@@ -70,6 +70,19 @@ static bool read_more(void *self, void *bytes, size_t byte_count)
     return !reading->failed;
 }
 
+/* Tells a snapshot that is too new for the machine from a corrupt one. */
+static bool is_newer(struct snapshot_file_reader *reader,
+                     const struct server_machine *machine)
+{
+    struct storage_error ignored;
+    struct reading reading = {reader, snapshot_file_body_offset(reader),
+                              &ignored, false};
+    uint8_t version;
+
+    return machine->snapshot_version != 0 && read_more(&reading, &version, 1) &&
+           version > machine->snapshot_version;
+}
+
 void *snapshot_read_body(struct snapshot_file_reader *reader,
                          const struct server_machine *machine,
                          struct storage_error *error)
@@ -83,7 +96,9 @@ void *snapshot_read_body(struct snapshot_file_reader *reader,
 
     if (loaded == NULL && !reading.failed) {
         *error = (struct storage_error){
-            .problem = *reason == '\0' ? STORAGE_ENOMEM : STORAGE_ECORRUPT};
+            .problem = *reason == '\0'             ? STORAGE_ENOMEM
+                       : is_newer(reader, machine) ? STORAGE_EVERSION
+                                                   : STORAGE_ECORRUPT};
         snprintf(error->text, sizeof error->text,
                  *reason == '\0'
                      ? "out of memory"
