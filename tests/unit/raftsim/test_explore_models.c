@@ -56,6 +56,7 @@ TEST(model_checker_explores_crashes_during_log_appends_and_truncations)
 
         assert_true(counts.torn > 0);
         assert_true(counts.truncating > 0);
+        assert_false(search->tables.has_lost_state);
         search_free(search);
     }
 }
