@@ -71,6 +71,12 @@ function add(kind, name, cost)
     in_test = 1
 }
 
+# A topic is a word or a section, but not a figure or a tag.
+function is_wanted_topic(words)
+{
+    return topic ~ /^([a-z]+|sec[0-9]+)$/ && words ~ (" " topic (topic ~ /s$/ ? "? " : " "))
+}
+
 { sub(/\r$/, ""); sub("^\357\273\277", "") } # CRLF, and a byte order mark
 FNR == 1 { in_test = 0 }
 
@@ -81,9 +87,9 @@ FILENAME ~ /stops\.txt$/ {
         if (field[5] != "") {
             description[field[1]] = field[5]
         }
-        if ((field[1] == topic || field[1] "s" == topic) && topic !~ /[0-9]/) {
+        if (is_wanted_topic(" " field[1] " ")) {
             topic_row[field[2]] = FNR
-            if (field[3] ~ /^(RV|AE|IS)_/ && field[1] != "vote") { # an RPC stands for all its rules
+            if (field[1] ~ /^(requestvote|appendentries|installsnapshot)$/) { # all its rules match
                 rpc = substr(field[3], 1, 3)
             }
         } else if (compacted(tolower(field[1])) == compact) {
