@@ -11,7 +11,7 @@
 /* Returns a 16-bit checksum of a text: FNV-1a, with its halves XORed. */
 unsigned golden_hash(const char *text, size_t bytes);
 
-/* Fails the test, and prints the lines that differ, unless the file contains
+/* Fails the test, and prints the first difference, unless the file contains
  * exactly `text`. If RAFT_WRITE_GOLDEN is set, rewrites the file instead. */
 void assert_golden_file(const char *path, const char *text);
 

@@ -63,7 +63,7 @@ void line_cases_run(const char *path,
 {
     static char line[2 * LINE_CASES_MAX_BYTES], actual[LINE_CASES_MAX_BYTES];
     FILE *in = fopen(path, "r");
-    size_t wrong = 0, count = 0;
+    size_t count = 0;
 
     assert_non_null(in);
     for (int at = 1; fgets(line, sizeof line, in) != NULL; at++) {
@@ -83,11 +83,11 @@ void line_cases_run(const char *path,
         evaluate(line, actual);
         count++;
         if (!matches(actual, expected)) {
-            print_error("%s:%d: %s\n=> %s\n", path, at, line, actual);
-            wrong++;
+            fail_msg("%s:%d: %s\n=> %s\nIf that is intended, edit the line; "
+                     "make golden does not rewrite this file.",
+                     path, at, line, actual);
         }
     }
     fclose(in);
     assert_true(count > 0);
-    t_u64_eq(wrong, 0);
 }
