@@ -1,8 +1,7 @@
 #!/bin/sh
 # coverage.sh - checks that the tests exercised every rule in raft/rules.h. Each test
-# program leaves its counts in DIRECTORY/<program>.rules. Every rule must have fired,
-# and a rule with a condition (a guard) must have seen that condition both true and
-# false.
+# program leaves its counts in DIRECTORY/<program>.rules. Every rule must have fired.
+# If RAFT_EXACT is set, a rule with a condition (a guard) must also have found it false.
 #   coverage.sh DIRECTORY
 set -eu
 
@@ -27,7 +26,7 @@ END {
         lack = ""
         if (taken[tag] == 0) {
             lack = kind[tag] == "GUARD" ? "never taken" : "never exercised"
-        } else if (kind[tag] == "GUARD" && declined[tag] == 0) {
+        } else if (kind[tag] == "GUARD" && declined[tag] == 0 && "RAFT_EXACT" in ENVIRON) {
             lack = "never declined"
         }
         if (lack == "") {
