@@ -20,7 +20,7 @@ static bool registered;
 static struct {
     uint64_t taken;
     uint64_t declined;
-} counts[RAFT_RULE_COUNT];
+} counts[RAFT_RULE_COUNT], printed[RAFT_RULE_COUNT];
 
 /* Exits if the file cannot be written, because the totals would be wrong. */
 static void write_or_die(FILE *file, const char *path)
@@ -75,4 +75,24 @@ void coverage_add_effects(const struct raft_effects *out)
 
         coverage_add(event->rule, event->taken, event->count);
     }
+}
+
+void coverage_print_reached(void)
+{
+    if (getenv("RAFT_PRINT_RULES") == NULL) {
+        return;
+    }
+    printf("\n[ REACHED ]");
+    for (int rule = 0; rule < RAFT_RULE_COUNT; rule++) {
+        const char *tag = raft_rule_text((enum raft_rule)rule)->tag;
+
+        if (counts[rule].taken > printed[rule].taken) {
+            printf(" %s+", tag);
+        }
+        if (counts[rule].declined > printed[rule].declined) {
+            printf(" %s-", tag);
+        }
+        printed[rule] = counts[rule];
+    }
+    print_message("\n"); /* this also flushes stdout */
 }

@@ -20,4 +20,9 @@ void coverage_add(enum raft_rule rule, bool taken, uint64_t times);
 /* Counts every rule event in the output of one raft_step(). */
 void coverage_add_effects(const struct raft_effects *out);
 
+/* If $RAFT_PRINT_RULES is set, prints the outcomes counted since the last call,
+ * for tests/check/rule_tests.awk. In "[ REACHED ] AE_1- AE_2+", the condition
+ * of AE_1 was false, and AE_2 fired. No other thread may be counting. */
+void coverage_print_reached(void);
+
 #endif
