@@ -12,12 +12,12 @@ log[0]=$work/said
 for i in 1 2 3; do http[i]=$host:$((HTTP_BASE + i - 1)); done
 stop_all_processes() { cluster down; }
 signal() { kill "-$1" "$(<"$CLUSTER_DIR/node$2.pid")"; }
-inject() { request -XPUT -d "$2" "http://${http[$1]}/lab"; }
+inject() { request -XPUT -d "$2" "http://${http[$1]}/lab" && [[ $status == 200 ]]; }
 shows() { wait_until 20 grep -qs "$1" "$work/said" || fail "make cluster does not say: $1"; }
 
 SLOW=3 bash cmd/raftd/cluster.sh run >"$work/said" 2>&1 &
 for i in 1 2 3; do shows "node$i commits"; done
-inject 1 '{"cut":["node2"]}'
+wait_until 10 inject 1 '{"cut":["node2"]}'
 shows 'node1 cuts a link: .* node2'
 inject 1 '{"cut":[]}'
 shows 'node1 heals a link: .* node2'
@@ -51,8 +51,9 @@ echo 1 1 >"$CLUSTER_DIR/build"
 cluster up
 assert_matches "up" "$exit_code:$output" '0:*another build*deletes its keys*rm -rf*node1 is not ready*'
 signal CONT 1
-inject 3 '{"crash":true}'
+inject 3 '{"crash":true}' || true # the response may be lost
 shows 'node3 crashes'
+wait_until 20 is_ready 3 || fail "node3 does not restart"
 
 kill -TERM $!
 wait_for_exit $! || fail "make cluster does not exit"

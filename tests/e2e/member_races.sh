@@ -43,7 +43,7 @@ for ((race = 1; race <= ${RACES:-9}; race++)); do
         ! wait "${commands[i]}" || succeeded+=${named[i]}
     done
     wait_until 20 settle || fail "$what: the cluster does not settle: $body"
-    # On a busy machine, an election timeout is a fault too.
+    # On a busy machine, a server may time out, which is a fault too.
     [[ $succeeded ]] || ((race % 3 == 0)) || grep -q 'election in term [0-9]*$' "$work/events" ||
         fail "$what: both commands failed: $(cat "$work"/said?)"
     for node in 1 2 3 4 5; do
