@@ -2,7 +2,8 @@
 #
 # The copy leaves out tests/mutants/ and the documents about it. That folder holds
 # patches that insert bugs, and they would reveal the correct code. So would raft/paper/,
-# which is left out with its tests, and the sample solutions in tests/e2e/labs/.
+# which is left out with its tests, the sample solutions in tests/e2e/labs/, and the patches
+# in cmd/examples/.
 #
 # shellcheck shell=sh
 
@@ -27,7 +28,7 @@ copy_tree() { # folder
         README.md raft kv net http cmd tests docs \
         -type f ! -path 'tests/mutants/*' ! -path 'tests/check/mutants*' \
         ! -path 'raft/paper/*' ! -path 'tests/unit/paper/*' ! -path 'tests/e2e/labs/*' \
-        ! -path docs/mutants.md ! -path docs/testing.md)
+        ! -path 'cmd/examples/*.patch' ! -path docs/mutants.md ! -path docs/testing.md)
     if [ ! -d "$1" ]; then
         mkdir -p "$1"
         tar -cf - $copied | tar -xf - -C "$1"
