@@ -47,6 +47,8 @@ struct replica_settings counter_settings(int i, const char *servers);
 struct replica *counter_open(int i, const struct replica_settings *settings);
 /* Opens servers 0 to 2 as a cluster. */
 void counter_open_three(void);
+/* Also waits until all have joined, so that any two are a majority. */
+void counter_form_three(void);
 void counter_close(int i);
 
 /* Waits until an open server leads and has caught up, and returns its index. */
@@ -54,13 +56,17 @@ int counter_leader(void);
 /* Deletes the directory of server i, which must be closed. */
 void counter_wipe(int i);
 
-/* The next four functions call the library. They retry a failed call, because a
+/* The next five functions call the library. They retry a failed call, because a
  * busy machine may cause an election at any time. */
 /* Increments the counter through server i, and returns the new value. */
 long counter_increment(int i);
 /* Returns the result of a linearizable read. */
 long counter_read(int i);
 void counter_backup(int i, const char *path);
+/* Calls replica_add() or replica_remove() on one server, for `subject`. */
+typedef enum replica_result counter_change_fn(struct replica *, const char *,
+                                              char *);
+void counter_change(counter_change_fn *change, int caller, int subject);
 /* Has the leader add server i to the cluster. */
 void counter_add(int i);
 

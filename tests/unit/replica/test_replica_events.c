@@ -87,11 +87,7 @@ COUNTER_TEST(follower_sees_earlier_writes_once_a_non_blocking_read_completes)
     struct replica *reader = counters.servers[(leader + 1) % 3];
     struct replica *watcher = counters.servers[(leader + 2) % 3];
 
-    for (int tries = 0;
-         replica_write(counters.servers[leader], "", 0, NULL) != REPLICA_DONE;
-         tries++) {
-        assert_true(tries < 10);
-    }
+    (void)counter_increment(leader);
     assert_true(replica_begin_read(reader, &tag));
     const struct replica_event event =
         counter_await(reader, REPLICA_EVENT_READ);
@@ -108,7 +104,7 @@ COUNTER_TEST(failover_produces_a_leader_changed_event)
 {
     struct replica_status status;
 
-    counter_open_three();
+    counter_form_three();
     const int leader = counter_leader();
     struct replica *follower = counters.servers[(leader + 1) % 3];
 

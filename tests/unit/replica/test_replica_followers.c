@@ -22,31 +22,8 @@ static size_t member_count(int server)
 /* Opens three servers, and returns a follower that has caught up. */
 static int open_and_find_follower(void)
 {
-    counter_open_three();
-    const int follower = (counter_leader() + 1) % 3;
-
-    for (int tries = 0; replica_read(counters.servers[follower]) == NULL;
-         tries++) {
-        assert_true(tries < TRIES);
-    }
-    replica_read_end(counters.servers[follower]);
-    return follower;
-}
-
-typedef enum replica_result change_fn(struct replica *, const char *, char *);
-
-static void expect_change(change_fn *change, int caller, int subject)
-{
-    char why[REPLICA_WHY_BYTES];
-
-    for (int tries = 0;
-         change(counters.servers[caller], counters.addresses[subject], why) !=
-         REPLICA_DONE;
-         tries++) {
-        if (tries == TRIES) {
-            fail_msg("%s", why);
-        }
-    }
+    counter_form_three();
+    return (counter_leader() + 1) % 3;
 }
 
 COUNTER_TEST(local_read_on_a_follower_sees_the_callers_own_completed_write)
@@ -70,9 +47,9 @@ COUNTER_TEST(a_follower_adds_and_removes_a_server)
     const struct replica_settings settings = counter_settings(3, NULL);
 
     counter_open(3, &settings);
-    expect_change(replica_add, follower, 3);
+    counter_change(replica_add, follower, 3);
     assert_int_equal(member_count(follower), 4);
-    expect_change(replica_remove, follower, 3);
+    counter_change(replica_remove, follower, 3);
     assert_int_equal(member_count(follower), 3);
 }
 
@@ -80,7 +57,7 @@ COUNTER_TEST(a_follower_removes_the_leader)
 {
     const int follower = open_and_find_follower();
 
-    expect_change(replica_remove, follower, (follower + 2) % 3);
+    counter_change(replica_remove, follower, (follower + 2) % 3);
     assert_int_equal(member_count(follower), 2);
 }
 
@@ -88,7 +65,7 @@ COUNTER_TEST(a_follower_removes_itself)
 {
     const int follower = open_and_find_follower();
 
-    expect_change(replica_remove, follower, follower);
+    counter_change(replica_remove, follower, follower);
     counter_close(follower);
     assert_int_equal(member_count(counter_leader()), 2);
 }
