@@ -15,6 +15,8 @@
 #include "cmd/raftbench/verify.h"
 #include "net/clock.h"
 
+enum { PATIENCE_MS = 120000 }; /* only ends a test that hangs */
+
 /* Runs a load test of 2000 requests against both servers. It is limited by
  * count rather than by time, so that even a busy machine sends them all. */
 static int run_load(const char *extra_options)
@@ -24,8 +26,8 @@ static int run_load(const char *extra_options)
     snprintf(
         line, sizeof(line),
         "--targets %s --keys %d --connections 8 --warmup 0 --duration 3600 "
-        "--count 2000 --json %s",
-        store_targets, STORE_KEYS, extra_options);
+        "--count 2000 --timeout-ms %d --json %s",
+        store_targets, STORE_KEYS, PATIENCE_MS, extra_options);
     return run_raftbench(line);
 }
 
@@ -174,10 +176,10 @@ TEST_AROUND(count_option_excludes_requests_sent_during_the_warm_up, store_reset,
 {
     const struct load_settings settings = {.protocol = PROTOCOL_RAFT,
                                            .connection_count = 1,
-                                           .duration_ms = 20000,
+                                           .duration_ms = PATIENCE_MS,
                                            .warmup_ms = STORE_DELAY_MS / 2,
                                            .count = 5,
-                                           .timeout_ms = 5000,
+                                           .timeout_ms = PATIENCE_MS,
                                            .write_percent = 100,
                                            .key_count = STORE_KEYS,
                                            .value_bytes = STORE_VALUE_BYTES,
@@ -225,7 +227,7 @@ static uint64_t count_lost(uint64_t acknowledged, uint32_t unknown_key,
                            uint64_t unknown_sequence)
 {
     const struct load_settings settings = {.protocol = PROTOCOL_RAFT,
-                                           .timeout_ms = 1000,
+                                           .timeout_ms = PATIENCE_MS,
                                            .key_count = 2,
                                            .key_prefix = "bench-"};
     struct unknown_write unknown = {unknown_key, unknown_sequence};

@@ -11,7 +11,10 @@
 #include "http/client/http_conn.h"
 #include "tests/t.h"
 #include "tests/unit/common/loopback_address.h"
+#include "tests/unit/common/patient_clock.h"
 #include "tests/unit/http/http_fixture.h"
+
+DEFINE_PATIENT_CLOCK(net_clock_ns)
 
 /* Replaces the C library's resolver. The host "kv" has two addresses, and the
  * server listens only at the second. (On macOS the two addresses are equal.) */

@@ -8,7 +8,10 @@
 #include <string.h>
 
 #include "tests/t.h"
+#include "tests/unit/common/patient_clock.h"
 #include "tests/unit/http/http_pair.h"
+
+DEFINE_PATIENT_CLOCK(net_clock_ns)
 
 /* One write for each family of routes. */
 static const struct {

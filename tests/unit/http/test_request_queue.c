@@ -190,18 +190,25 @@ TEST(request_still_queued_at_its_deadline_is_withdrawn)
     request_queue_destroy(request_queue);
 }
 
+static struct request *_Atomic taken_on_wake;
+
+/* Dequeues a request while it is submitted, and so before it can time out. */
+static void take_on_wake(void *request_queue)
+{
+    taken_on_wake = take_one(*(struct request_queue **)request_queue);
+}
+
 TEST(request_has_unknown_outcome_if_it_times_out_after_being_dequeued)
 {
     struct request_queue *request_queue =
-        request_queue_create(count_wake, NULL, 1);
+        request_queue_create(take_on_wake, &request_queue, 1);
     struct request_result result = {.outcome = REQUEST_DONE};
     struct caller caller;
 
-    /* The timeout of 2000 ms leaves time to dequeue the request first. */
-    start_write(&caller, request_queue, 1, 2000);
-    struct request *taken = take_one(request_queue);
-
+    start_write(&caller, request_queue, 1, 1);
     join_caller(&caller);
+    struct request *taken = atomic_exchange(&taken_on_wake, NULL);
+
     assert_int_equal(caller.result.outcome, REQUEST_UNKNOWN);
     t_u64_eq(number_of(taken), 1); /* the request is still allocated */
     /* The abandoned request counts against the queue's limit until the event
@@ -213,8 +220,9 @@ TEST(request_has_unknown_outcome_if_it_times_out_after_being_dequeued)
      * address sanitizer, this also checks that the request is freed. */
     request_complete(taken, &result);
     start_write(&caller, request_queue, 3, 60000);
-    taken = take_one(request_queue);
-    request_complete(taken, &result);
+    while (taken_on_wake == NULL) {
+    }
+    request_complete(taken_on_wake, &result);
     join_caller(&caller);
     assert_int_equal(caller.result.outcome, REQUEST_DONE);
     request_queue_destroy(request_queue);

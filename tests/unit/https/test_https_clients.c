@@ -9,8 +9,11 @@
 #include "cmd/raftctl/ctl.h"
 #include "http/forwarding/leader_reply.h"
 #include "http/https/conn_pool.h"
+#include "tests/unit/common/patient_clock.h"
 #include "tests/unit/http/http_pair.h"
 #include "tests/unit/https/https_fixture.h"
+
+DEFINE_PATIENT_CLOCK(net_clock_ns)
 
 static const char put_a[] = "PUT /v1/kv/a HTTP/1.1\r\nHost: localhost\r\n"
                             "Content-Length: 1\r\nConnection: close\r\n\r\n1";

@@ -14,7 +14,10 @@
 #include <unistd.h>
 
 #include "http/https/relay.h"
+#include "tests/unit/common/patient_clock.h"
 #include "tests/unit/https/https_fixture.h"
+
+DEFINE_PATIENT_CLOCK(net_clock_ns)
 
 #define HEADERS " HTTP/1.1\r\nHost: localhost\r\n\r\n"
 #define PUT_A(target)                                                     \

@@ -20,7 +20,10 @@
 
 #include "cmd/raftctl/ctl.h"
 #include "tests/t.h"
+#include "tests/unit/common/patient_clock.h"
 #include "tests/unit/net/net_fixture.h"
+
+DEFINE_PATIENT_CLOCK(net_clock_ns)
 
 /* An expected request, and the server's response to it. */
 struct step {

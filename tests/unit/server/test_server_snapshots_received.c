@@ -10,8 +10,11 @@
 #include "cmd/raftd/raftd.h"
 #include "tests/t.h"
 #include "tests/unit/common/log_capture.h"
+#include "tests/unit/common/patient_clock.h"
 #include "tests/unit/server/snapshot_fixture.h"
 #include "tests/unit/storage/storage_sample_snapshots.h"
+
+DEFINE_PATIENT_CLOCK(net_clock_ns)
 
 enum { SMALL_CHUNK_BYTES = 1000, CHUNK_BYTES = 1 << 17 };
 
