@@ -83,8 +83,8 @@ void line_cases_run(const char *path,
         evaluate(line, actual);
         count++;
         if (!matches(actual, expected)) {
-            fail_msg("%s:%d: %s\n=> %s\nIf that is intended, edit the line; "
-                     "make golden does not rewrite this file.",
+            fail_msg("%s:%d differs; if that is intended, edit it, because "
+                     "make golden does not:\n%s\n=> %s",
                      path, at, line, actual);
         }
     }

@@ -94,11 +94,13 @@ static void assert_first_rule_is_visible(struct tui_fixture *tui)
 
 static void check_first_rules(struct tui_fixture *tui)
 {
-    do {
+    const struct timeline *timeline = &tui->controller.timeline;
+
+    for (size_t i = 0; i < timeline->event_count; i++) {
         tui_press(tui, "n");
         assert_first_rule_is_visible(tui);
-    } while (tui->controller.timeline.position <
-             tui->controller.timeline.event_count);
+    }
+    t_u64_eq(timeline->position, timeline->event_count);
     tui_close(tui);
 }
 
