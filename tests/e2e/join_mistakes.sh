@@ -54,6 +54,10 @@ start 3 -join "${http[1]}"
 expect_warning '[124]' "same name.*older=${raft[4]} newer=${raft[3]}\$"
 wait_until 10 is_ready 3 || fail "node 3 does not join again"
 kill_node 3
+: >"${log[3]}"
+start 3
+expect_warning 3 "same name.*newer=${raft[3]}\$"
+kill_node 3
 wait_until 10 shrinks_to 3 raftctl --server "${http[1]}" --yes member remove "${raft[3]}" ||
     fail "node 3 cannot be removed again"
 

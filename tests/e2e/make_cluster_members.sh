@@ -30,6 +30,8 @@ crash_node2
 SLOW=6 ALSO_BASE='' cluster up
 expect_node2 "a restart with other settings" 180 000
 crash_node2
+RAFTD_HTTP_WORKERS=none cluster up
+assert_matches "a server that cannot start" "$exit_code:$output" '1:*node2 has exited*'
 NODES='' cluster up
 expect_node2 "a restart" 210 200
 NODES=3 cluster up
@@ -54,6 +56,12 @@ wait_until 30 grep -qs '^Ctrl-C' "$work/said" || fail "run: $(<"$work/said")"
 assert_matches "run, after a removal" "$(<"$work/said")" "$welcome"
 adds_node1() { eval "$(grep 'member add' "$work/said")" >/dev/null || true; is_ready 1; }
 wait_until 10 adds_node1 || fail "the suggested command does not add node1 again"
+
+# With this shape, node2 looks like a server that the user has added.
+echo "1 $HTTP_BASE $RAFT_BASE" >"$CLUSTER_DIR/shape"
+names_node2() { raftctl --server "${http[2]}" transfer node2 &>/dev/null; status_says 'leader is node2'; }
+wait_until 10 names_node2 || fail "status: $output"
+echo "2 $HTTP_BASE $RAFT_BASE" >"$CLUSTER_DIR/shape"
 cluster down
 wait_for_exit $! || fail "make cluster does not exit"
 finish

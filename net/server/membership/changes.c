@@ -300,8 +300,9 @@ static void reject_outdated_list(struct server *server)
     }
 }
 
-/* A catch-up can outlast the client's deadline by far. A request that repeats
- * an earlier change keeps waiting, because that change has not failed. */
+/* Rejects the queued requests of PUT /cluster?only= while a server catches up,
+ * which can outlast their deadline by far. One that repeats an earlier change
+ * keeps waiting, because that change has not failed. */
 static void reject_behind_learner(struct server *server)
 {
     struct changes *c = &server->changes;
@@ -311,9 +312,12 @@ static void reject_behind_learner(struct server *server)
         const struct request *request = c->waiting[i].request;
         const struct request_params *params = request_params_of(request);
 
-        if (params->is_from_list && raft_config_has_learners(config) &&
-            (target_config_slot(config, params->members) < 0) ==
-                is_kind(request, REQUEST_MEMBERS_ADD)) {
+        if (!params->is_from_list || !raft_config_has_learners(config)) {
+            continue;
+        }
+        const bool is_member = target_config_slot(config, params->members) >= 0;
+
+        if (is_kind(request, REQUEST_MEMBERS_ADD) ? !is_member : is_member) {
             reject_list(server, take(c, i).request);
         }
     }

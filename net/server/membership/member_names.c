@@ -107,14 +107,17 @@ static const char *name_of(const struct server *server,
 }
 
 /* The older member may be the replacement, if the machine that it replaced has
- * joined again. So there is no command to remove one that is known to run. */
+ * joined again. So there is no command to remove one that is connected, nor
+ * from a server that has just started, and has not even heard from a leader. */
 static void warn_of_namesake(const struct server *server,
                              const struct raft_member *older,
                              const struct raft_member *newer)
 {
     char remove[ADDRESS_BYTES + 64] = "replica_remove() with its address";
+    struct raft_status status;
     struct log_line line;
 
+    raft_node_status(server->node, &status);
     if (server->options->advice->join_flag != NULL) {
         snprintf(remove, sizeof remove,
                  "raftctl --server %s --yes member remove %016llx",
@@ -127,7 +130,7 @@ static void warn_of_namesake(const struct server *server,
     log_text(&line, "name", name_of(server, older));
     log_text(&line, "older", older->address);
     log_text(&line, "newer", newer->address);
-    if (!is_self(server, older->id) &&
+    if (status.leader_id != RAFT_NO_SERVER && !is_self(server, older->id) &&
         net_protocol_version_of(server->net, older->id) == 0) {
         log_text(&line, "remove_with", remove);
     }
