@@ -40,8 +40,6 @@ void bootstrap_fixture_bootstrap(struct storage_fixture *fixture,
 void bootstrap_fixture_create(struct storage_fixture *fixture, uint64_t seed,
                               bool is_provisional)
 {
-    struct raft_snapshot done;
-
     storage_fixture_create(fixture, seed, SEGMENT);
     bootstrap_fixture_bootstrap(fixture, is_provisional);
     storage_fixture_reopen(fixture);
@@ -49,8 +47,7 @@ void bootstrap_fixture_create(struct storage_fixture *fixture, uint64_t seed,
     for (int i = 0; i < 7; i++) {
         storage_fixture_batch(fixture, 2, 120);
     }
-    assert_true(sample_snapshot_take(fixture->storage, SNAPSHOT_AT, 1, &done,
-                                     &fixture->error));
+    assert_true(take_sample_snapshot(fixture, SNAPSHOT_AT, 1));
     assert_true(storage_fixture_compact(fixture, SNAPSHOT_AT - 2));
     assert_true(storage_fixture_sync(fixture));
     storage_fixture_close(fixture);

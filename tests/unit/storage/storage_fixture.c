@@ -51,13 +51,18 @@ static void note_loaded(struct storage_fixture *fixture,
     fixture->seq = 0;
 }
 
+bool storage_fixture_try_open_only(struct storage_fixture *fixture)
+{
+    fixture->storage = storage_open("d", fault_files_ops(fixture->disk),
+                                    &fixture->settings, &fixture->error);
+    return fixture->storage != NULL;
+}
+
 bool storage_fixture_open(struct storage_fixture *fixture)
 {
     struct raft_start start;
 
-    fixture->storage = storage_open("d", fault_files_ops(fixture->disk),
-                                    &fixture->settings, &fixture->error);
-    if (fixture->storage == NULL) {
+    if (!storage_fixture_try_open_only(fixture)) {
         return false;
     }
     if (storage_load(fixture->storage, &start, &fixture->error) != 0) {
@@ -246,9 +251,7 @@ void storage_fixture_must_open(struct storage_fixture *fixture)
 
 void storage_fixture_open_only(struct storage_fixture *fixture)
 {
-    fixture->storage = storage_open("d", fault_files_ops(fixture->disk),
-                                    &fixture->settings, &fixture->error);
-    if (fixture->storage == NULL) {
+    if (!storage_fixture_try_open_only(fixture)) {
         print_error("%s\n", fixture->error.text);
         fail();
     }

@@ -4,8 +4,8 @@
  * which lets tests wait for its notifications.
  *
  * Call mock_listener_start() instead of opening the storage fixture. Then queue
- * writes, call storage_flush(), and wait for them with
- * mock_listener_wait(listener, fixture.seq).
+ * writes, and wait for them with mock_listener_flush(). There is one listener,
+ * so only one writer thread may run at a time.
  */
 #ifndef STORAGE_STORAGE_MOCK_LISTENER_H
 #define STORAGE_STORAGE_MOCK_LISTENER_H
@@ -25,19 +25,22 @@ struct mock_listener {
     bool is_held;
     struct storage_error error; /* error.problem is 0 if nothing has failed */
 };
+extern struct mock_listener mock_listener;
 
 enum { MOCK_LISTENER_INITIAL_SYNCS = 1000 };
 
 /* Opens and loads the fixture's storage, and starts its writer thread. */
-void mock_listener_start(struct storage_fixture *fixture,
-                         struct mock_listener *mock_listener);
+void mock_listener_start(struct storage_fixture *fixture);
+/* Prepares the listener for a writer thread that the test starts itself. */
+void mock_listener_reset(void);
 /* Waits until write `seq` is durable or the writer reports an error. Fails the
  * test after two minutes. */
-void mock_listener_wait(struct mock_listener *mock_listener,
-                        raft_write_seq seq);
+void mock_listener_wait(raft_write_seq seq);
+/* Calls storage_flush(), and waits in the same way for all queued writes. */
+void mock_listener_flush(struct storage_fixture *fixture);
 /* While is_held is true, the writer thread blocks when it next reports a
  * finished batch of writes. */
-void mock_listener_hold(struct mock_listener *mock_listener, bool is_held);
+void mock_listener_hold(bool is_held);
 /* The `written` callback of struct storage_listener. */
 void mock_listener_written(void *self, raft_write_seq done,
                            const struct storage_error *error);

@@ -44,9 +44,7 @@ bool recovery_fixture_write_config(struct storage_fixture *fixture)
 bool recovery_fixture_run_all(struct storage_fixture *fixture, bool *was_forced)
 {
     *was_forced = false;
-    fixture->storage = storage_open("d", fault_files_ops(fixture->disk),
-                                    &fixture->settings, &fixture->error);
-    if (fixture->storage == NULL ||
+    if (!storage_fixture_try_open_only(fixture) ||
         !recovery_fixture_force(fixture, RECOVERY_CLUSTER)) {
         return false;
     }

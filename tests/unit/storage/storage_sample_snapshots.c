@@ -184,3 +184,21 @@ void sample_snapshot_assert_none(struct storage *s)
     assert_null(snapshot_file_open(s, &error));
     assert_int_equal(error.errno_value, ENOENT);
 }
+
+bool take_sample_snapshot(struct storage_fixture *fixture, raft_index index,
+                          raft_term term)
+{
+    struct raft_snapshot done;
+
+    return sample_snapshot_take(fixture->storage, index, term, &done,
+                                &fixture->error);
+}
+
+bool receive_sample_snapshot(struct storage_fixture *fixture, raft_index index,
+                             raft_term term)
+{
+    struct raft_snapshot done;
+
+    return sample_snapshot_receive(fixture->storage, index, term, &done,
+                                   &fixture->error);
+}

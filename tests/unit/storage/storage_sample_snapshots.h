@@ -9,7 +9,7 @@
 #define STORAGE_STORAGE_SAMPLE_SNAPSHOTS_H
 
 #include "raft/storage/snapshot_files.h"
-#include "tests/unit/storage/fault_files.h"
+#include "tests/unit/storage/storage_fixture.h"
 
 enum { SAMPLE_SNAPSHOT_MAX_BYTES = 4096 };
 
@@ -25,6 +25,9 @@ struct raft_snapshot sample_snapshot_of(raft_index index, raft_term term);
 bool sample_snapshot_take(struct storage *s, raft_index index, raft_term term,
                           struct raft_snapshot *done,
                           struct storage_error *error);
+/* The same for a fixture's storage. Sets fixture->error on failure. */
+bool take_sample_snapshot(struct storage_fixture *fixture, raft_index index,
+                          raft_term term);
 
 /* Returns the bytes of the snapshot file as a leader would send them, and
  * stores its metadata in *of. The caller frees the bytes. */
@@ -39,6 +42,9 @@ void sample_snapshot_put(struct fault_files *disk, raft_index index,
 bool sample_snapshot_receive(struct storage *s, raft_index index,
                              raft_term term, struct raft_snapshot *done,
                              struct storage_error *error);
+/* The same for a fixture's storage. Sets fixture->error on failure. */
+bool receive_sample_snapshot(struct storage_fixture *fixture, raft_index index,
+                             raft_term term);
 
 /* Receives arbitrary bytes as the snapshot whose metadata is `of`. */
 bool sample_snapshot_receive_bytes(struct storage *s,

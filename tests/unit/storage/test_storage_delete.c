@@ -27,14 +27,11 @@ static const atomic_bool no_hurry = false, hurry = true;
  * segment is then no longer needed. */
 static void make_first_segment_obsolete(struct storage_fixture *fixture)
 {
-    struct raft_snapshot done;
-
     for (int i = 0; i < ENTRIES; i++) {
         assert_true(storage_fixture_append(fixture, 1, ENTRY_BYTES));
     }
     assert_true(storage_fixture_sync(fixture));
-    assert_true(sample_snapshot_take(fixture->storage, ENTRIES, 1, &done,
-                                     &fixture->error));
+    assert_true(take_sample_snapshot(fixture, ENTRIES, 1));
     assert_true(storage_fixture_compact(fixture, ENTRIES));
 }
 
@@ -89,22 +86,19 @@ TEST(log_survives_a_power_failure_at_any_step_of_deleting_a_segment)
 /* An fsync reports a write error only once. This error could concern a file
  * that the writer thread has just created in the same directory, so the
  * deletion must not ignore it. */
-TEST(failed_directory_fsync_while_deleting_a_segment_is_a_fatal_error)
+DISK_TEST(failed_directory_fsync_while_deleting_a_segment_is_a_fatal_error,
+          fixture)
 {
-    struct storage_fixture fixture;
-    struct mock_listener listener;
-
-    create_with_obsolete_segment(&fixture, 1);
-    storage_fixture_close(&fixture);
-    fault_files_set_free_space(fixture.disk, -1); /* keeps the writer idle */
-    mock_listener_start(&fixture, &listener);
-    assert_true(storage_fixture_compact(&fixture, ENTRIES));
-    fault_files_fail(fixture.disk, DIRECTORY_FSYNC, EIO, 0);
-    assert_true(storage_delete_obsolete_segment(fixture.storage, &no_hurry));
-    mock_listener_wait(&listener, UINT64_MAX);
-    assert_int_equal(listener.error.errno_value, EIO);
-    storage_fixture_restart(&fixture);
-    storage_fixture_destroy(&fixture);
+    create_with_obsolete_segment(fixture, 1);
+    storage_fixture_close(fixture);
+    fault_files_set_free_space(fixture->disk, -1); /* keeps the writer idle */
+    mock_listener_start(fixture);
+    assert_true(storage_fixture_compact(fixture, ENTRIES));
+    fault_files_fail(fixture->disk, DIRECTORY_FSYNC, EIO, 0);
+    assert_true(storage_delete_obsolete_segment(fixture->storage, &no_hurry));
+    mock_listener_wait(UINT64_MAX);
+    assert_int_equal(mock_listener.error.errno_value, EIO);
+    storage_fixture_restart(fixture);
 }
 
 TEMP_DIR_TEST(hard_link_to_a_deleted_segment_keeps_its_contents, temp_dir)

@@ -303,7 +303,6 @@ static bool hear_leader(void)
 {
     const raft_term term = raft_max(w.terms[w.leader_last], w.term);
     const bool is_refill = is_restricted(), is_snapshot = pick(4) == 0;
-    struct raft_snapshot done;
 
     for (uint64_t count = 1 + pick(3); count > 0; count--) {
         w.terms[++w.leader_last] = term;
@@ -318,10 +317,9 @@ static bool hear_leader(void)
         w.copy = NULL;
     }
     if (!save_term(term) ||
-        !(is_snapshot ? sample_snapshot_receive(w.f.storage, to, w.terms[to],
-                                                &done, &w.f.error) &&
-                            reset_to(to)
-                      : append(to)) ||
+        !(is_snapshot
+              ? receive_sample_snapshot(&w.f, to, w.terms[to]) && reset_to(to)
+              : append(to)) ||
         !flush() || !save_term(term) /* fsyncs the witness */) {
         return false;
     }
@@ -337,15 +335,12 @@ static bool hear_leader(void)
 
 static bool take_snapshot(void)
 {
-    struct raft_snapshot done;
-
     if (w.last == w.snapshot) {
         return true;
     }
     record("snapshot");
     w.snapshot += 1 + pick(w.last - w.snapshot);
-    return sample_snapshot_take(w.f.storage, w.snapshot, w.terms[w.snapshot],
-                                &done, &w.f.error) &&
+    return take_sample_snapshot(&w.f, w.snapshot, w.terms[w.snapshot]) &&
            w.f.interface.compact(w.f.storage, w.snapshot) == 0 && flush();
 }
 

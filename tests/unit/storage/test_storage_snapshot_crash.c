@@ -25,13 +25,11 @@ static bool take(struct crash *c, raft_index index)
     struct storage_fixture *fixture = &c->fixture;
     const struct storage_fixture_step *entry =
         storage_fixture_entry(fixture, index);
-    struct raft_snapshot done;
 
     assert_non_null(entry);
     c->terms[index] = entry->term;
     c->is_received[index] = false;
-    if (!sample_snapshot_take(fixture->storage, index, entry->term, &done,
-                              &fixture->error)) {
+    if (!take_sample_snapshot(fixture, index, entry->term)) {
         return false;
     }
     c->acked = index > c->acked ? index : c->acked;
@@ -41,12 +39,10 @@ static bool take(struct crash *c, raft_index index)
 static bool receive(struct crash *c, raft_index index, raft_term term)
 {
     struct storage_fixture *fixture = &c->fixture;
-    struct raft_snapshot done;
 
     c->terms[index] = term;
     c->is_received[index] = true;
-    if (!sample_snapshot_receive(fixture->storage, index, term, &done,
-                                 &fixture->error)) {
+    if (!receive_sample_snapshot(fixture, index, term)) {
         return false;
     }
     c->acked = index > c->acked ? index : c->acked;

@@ -80,7 +80,6 @@ static void read_newest_snapshot(struct storage_fixture *fixture)
 /* Imitates the thread that runs Raft. It keeps appending entries. Whenever a
  * new snapshot is durable, it compacts the log and reads that snapshot. */
 static void append_and_compact(struct storage_fixture *fixture,
-                               struct mock_listener *mock_listener,
                                struct snapshots *snapshots)
 {
     raft_index seen = 0;
@@ -97,14 +96,12 @@ static void append_and_compact(struct storage_fixture *fixture,
             (void)storage_delete_obsolete_segment(fixture->storage, NULL);
         }
         seen = index;
-        storage_flush(fixture->storage);
-        mock_listener_wait(mock_listener, fixture->seq);
-        t_u64_eq(mock_listener->error.problem, 0);
+        mock_listener_flush(fixture);
+        t_u64_eq(mock_listener.error.problem, 0);
     }
 }
 
-static void run_both_threads(struct storage_fixture *fixture,
-                             struct mock_listener *mock_listener)
+static void run_both_threads(struct storage_fixture *fixture)
 {
     struct snapshots snapshots = {.storage = fixture->storage};
     pthread_t thread;
@@ -116,7 +113,7 @@ static void run_both_threads(struct storage_fixture *fixture,
     }
     assert_int_equal(pthread_create(&thread, NULL, write_snapshots, &snapshots),
                      0);
-    append_and_compact(fixture, mock_listener, &snapshots);
+    append_and_compact(fixture, &snapshots);
     assert_int_equal(pthread_join(thread, NULL), 0);
     fixture->acked_count = fixture->step_count;
 }
@@ -126,14 +123,11 @@ static void run_both_threads(struct storage_fixture *fixture,
 TEMP_DIR_TEST(snapshots_and_log_writes_run_concurrently_on_real_files, temp_dir)
 {
     struct storage_fixture fixture;
-    struct mock_listener mock_listener = {0};
     struct raft_start found;
-    const struct storage_listener listener = {.self = &mock_listener,
-                                              .written = mock_listener_written};
+    const struct storage_listener listener = {.written = mock_listener_written};
 
     storage_fixture_create(&fixture, 1, 1024);
-    (void)pthread_mutex_init(&mock_listener.mutex, NULL);
-    (void)pthread_cond_init(&mock_listener.changed, NULL);
+    mock_listener_reset();
     fixture.storage = storage_open(temp_dir->path, &file_ops_posix,
                                    &fixture.settings, &fixture.error);
     assert_non_null(fixture.storage);
@@ -141,7 +135,7 @@ TEMP_DIR_TEST(snapshots_and_log_writes_run_concurrently_on_real_files, temp_dir)
     fixture.interface = storage_interface(fixture.storage);
     assert_int_equal(
         storage_start_writer(fixture.storage, &listener, &fixture.error), 0);
-    run_both_threads(&fixture, &mock_listener);
+    run_both_threads(&fixture);
     storage_fixture_close(&fixture);
     fixture.storage =
         storage_open(temp_dir->path, &file_ops_posix, NULL, &fixture.error);
@@ -152,76 +146,61 @@ TEMP_DIR_TEST(snapshots_and_log_writes_run_concurrently_on_real_files, temp_dir)
     storage_fixture_destroy(&fixture);
 }
 
-TEST(snapshots_and_log_writes_run_concurrently_on_a_simulated_disk)
+DISK_TEST(snapshots_and_log_writes_run_concurrently_on_a_simulated_disk,
+          fixture)
 {
-    struct storage_fixture fixture;
-    struct mock_listener mock_listener;
-
-    storage_fixture_create(&fixture, 1, 1024);
-    mock_listener_start(&fixture, &mock_listener);
-    run_both_threads(&fixture, &mock_listener);
-    storage_fixture_restart(&fixture);
-    sample_snapshot_assert_newest(fixture.storage, ROUNDS, 1);
-    storage_fixture_destroy(&fixture);
+    storage_fixture_create(fixture, 1, 1024);
+    mock_listener_start(fixture);
+    run_both_threads(fixture);
+    storage_fixture_restart(fixture);
+    sample_snapshot_assert_newest(fixture->storage, ROUNDS, 1);
 }
 
-TEST(log_writer_thread_does_not_delete_compacted_segments_itself)
+DISK_TEST(log_writer_thread_does_not_delete_compacted_segments_itself, fixture)
 {
-    struct storage_fixture fixture;
-    struct mock_listener mock_listener;
-    struct raft_snapshot done;
     struct storage_stats stats;
 
-    storage_fixture_create(&fixture, 1, 512);
-    mock_listener_start(&fixture, &mock_listener);
+    storage_fixture_create(fixture, 1, 512);
+    mock_listener_start(fixture);
     for (int i = 0; i < 40; i++) {
-        assert_true(storage_fixture_append(&fixture, 2, 140));
+        assert_true(storage_fixture_append(fixture, 2, 140));
     }
-    storage_flush(fixture.storage);
-    mock_listener_wait(&mock_listener, fixture.seq);
-    assert_true(
-        sample_snapshot_take(fixture.storage, 80, 1, &done, &fixture.error));
+    mock_listener_flush(fixture);
+    assert_true(take_sample_snapshot(fixture, 80, 1));
     for (raft_index through = 2; through < 80; through += 2) {
-        assert_true(storage_fixture_compact(&fixture, through));
-        assert_true(storage_fixture_hard_state(&fixture, through, 0));
-        storage_flush(fixture.storage);
-        mock_listener_wait(&mock_listener, fixture.seq);
-        assert_true(storage_has_obsolete_segment(fixture.storage));
-        assert_true(storage_delete_obsolete_segment(fixture.storage, NULL));
-        assert_false(storage_has_obsolete_segment(fixture.storage));
-        storage_stats(fixture.storage, &stats);
+        assert_true(storage_fixture_compact(fixture, through));
+        assert_true(storage_fixture_hard_state(fixture, through, 0));
+        mock_listener_flush(fixture);
+        assert_true(storage_has_obsolete_segment(fixture->storage));
+        assert_true(storage_delete_obsolete_segment(fixture->storage, NULL));
+        assert_false(storage_has_obsolete_segment(fixture->storage));
+        storage_stats(fixture->storage, &stats);
         t_u64_eq(stats.log_bytes, 512 * (40 - through / 2));
     }
     t_u64_eq(mock_listener.error.problem, 0);
-    fixture.acked_count = fixture.step_count;
-    storage_fixture_reopen(&fixture);
-    t_u64_eq(fixture.first_index, 79);
-    storage_fixture_destroy(&fixture);
+    fixture->acked_count = fixture->step_count;
+    storage_fixture_reopen(fixture);
+    t_u64_eq(fixture->first_index, 79);
 }
 
-TEST(writer_thread_executes_appends_and_log_resets_in_request_order)
+DISK_TEST(writer_thread_executes_appends_and_log_resets_in_request_order,
+          fixture)
 {
-    struct storage_fixture fixture;
-    struct mock_listener mock_listener;
-    struct raft_snapshot done;
-
-    storage_fixture_create(&fixture, 1, 512);
-    mock_listener_start(&fixture, &mock_listener);
+    storage_fixture_create(fixture, 1, 512);
+    mock_listener_start(fixture);
     for (raft_index index = 10; index <= 200; index += 10) {
-        assert_true(storage_fixture_append(&fixture, 3, 100));
-        assert_true(sample_snapshot_receive(fixture.storage, index, index,
-                                            &done, &fixture.error));
-        assert_true(storage_fixture_append(&fixture, 1, 100));
-        assert_true(storage_fixture_reset(&fixture, index, index));
-        assert_true(storage_fixture_append(&fixture, 2, 100));
-        storage_flush(fixture.storage);
+        assert_true(storage_fixture_append(fixture, 3, 100));
+        assert_true(receive_sample_snapshot(fixture, index, index));
+        assert_true(storage_fixture_append(fixture, 1, 100));
+        assert_true(storage_fixture_reset(fixture, index, index));
+        assert_true(storage_fixture_append(fixture, 2, 100));
+        storage_flush(fixture->storage);
     }
-    mock_listener_wait(&mock_listener, fixture.seq);
+    mock_listener_wait(fixture->seq);
     assert_false(mock_listener.went_back);
     t_u64_eq(mock_listener.error.problem, 0);
-    fixture.acked_count = fixture.step_count;
-    storage_fixture_restart(&fixture);
-    t_u64_eq(fixture.first_index, 201);
-    t_u64_eq(fixture.last_index, 202);
-    storage_fixture_destroy(&fixture);
+    fixture->acked_count = fixture->step_count;
+    storage_fixture_restart(fixture);
+    t_u64_eq(fixture->first_index, 201);
+    t_u64_eq(fixture->last_index, 202);
 }

@@ -30,9 +30,7 @@ bool witness_fixture_fill(struct storage_fixture *f)
 
 bool witness_fixture_load(struct storage_fixture *f, struct raft_start *start)
 {
-    f->storage =
-        storage_open("d", fault_files_ops(f->disk), &f->settings, &f->error);
-    return f->storage != NULL &&
+    return storage_fixture_try_open_only(f) &&
            storage_load(f->storage, start, &f->error) == 0;
 }
 
