@@ -52,6 +52,7 @@ int kv_fixture_tear_down(void **state);
               kv_fixture_tear_down)
 
 uint64_t kv_fixture_random(struct kv_fixture *fixture);
+struct kv_stats kv_fixture_stats(struct kv *kv);
 
 /* Writes the key with this number to `key`, and returns its length. Keys are
  * numbered in sorted order. Some keys are prefixes of others, and some have
@@ -72,6 +73,14 @@ void kv_fixture_apply(struct kv *kv, raft_index index,
 void kv_fixture_put_bytes(struct kv *kv, raft_index index, const void *key,
                           size_t key_bytes, const void *value,
                           size_t value_bytes);
+
+/* Returns an operation that has only a type and a key. */
+struct kv_operation key_operation(enum kv_operation_type type, const char *key);
+/* Encodes the command into `bytes`, and returns an entry that points to them.
+ * Fails the test if the command does not fit. */
+struct raft_entry kv_fixture_entry(enum raft_entry_type type,
+                                   const struct kv_command *command,
+                                   uint8_t *bytes, size_t capacity);
 
 /* These check that the store matches the model. The first compares one key, and
  * the second all keys and the statistics. */
@@ -102,5 +111,10 @@ struct kv *kv_fixture_restored(const struct kv_fixture_bytes *bytes);
 
 void kv_fixture_assert_equal(const struct kv_fixture_bytes *a,
                              const struct kv_fixture_bytes *b);
+/* Checks that a snapshot of the store has the expected bytes. */
+void kv_fixture_assert_snapshot(struct kv *kv,
+                                const struct kv_fixture_bytes *expected);
+/* Checks that two stores produce identical snapshots. */
+void kv_fixture_assert_same_state(struct kv *kv, struct kv *other);
 
 #endif

@@ -154,3 +154,20 @@ void kv_fixture_assert_equal(const struct kv_fixture_bytes *a,
     t_u64_eq(a->count, b->count);
     assert_memory_equal(a->bytes, b->bytes, a->count);
 }
+
+void kv_fixture_assert_snapshot(struct kv *kv,
+                                const struct kv_fixture_bytes *expected)
+{
+    struct kv_fixture_bytes bytes = kv_fixture_snapshot(kv);
+
+    kv_fixture_assert_equal(&bytes, expected);
+    kv_fixture_free(&bytes);
+}
+
+void kv_fixture_assert_same_state(struct kv *kv, struct kv *other)
+{
+    struct kv_fixture_bytes expected = kv_fixture_snapshot(other);
+
+    kv_fixture_assert_snapshot(kv, &expected);
+    kv_fixture_free(&expected);
+}

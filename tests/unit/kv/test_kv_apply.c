@@ -36,10 +36,7 @@ static void put(struct kv *kv, raft_index index, const char *key,
 
 static uint64_t hash(struct kv *kv)
 {
-    struct kv_stats stats;
-
-    kv_stats(kv, &stats);
-    return stats.state_hash;
+    return kv_fixture_stats(kv).state_hash;
 }
 
 TEST(state_hash_depends_on_the_contents_and_not_on_their_history)

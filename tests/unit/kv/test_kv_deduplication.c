@@ -15,16 +15,11 @@ static struct kv_outcome apply(struct kv *kv, raft_index index,
                                const struct kv_command *command)
 {
     uint8_t bytes[128];
+    const struct raft_entry entry =
+        kv_fixture_entry(RAFT_ENTRY_COMMAND_2, command, bytes, sizeof(bytes));
     struct raft_effects out = {0};
 
-    assert_true(kv_command_size(command) <= sizeof(bytes));
-    kv_command_encode(command, bytes);
-    return kv_apply(
-        kv, index,
-        &(struct raft_entry){.type = RAFT_ENTRY_COMMAND_2,
-                             .byte_count = (uint32_t)kv_command_size(command),
-                             .bytes = bytes},
-        &out);
+    return kv_apply(kv, index, &entry, &out);
 }
 
 /* Returns a store in which client session 7 has made one write. That write has
@@ -36,8 +31,7 @@ static struct kv *store_with_one_write(void)
                                         .session = 7,
                                         .value = description,
                                         .value_bytes = sizeof(description)};
-    const struct kv_operation put = {
-        .type = KV_PUT, .key = (const uint8_t *)"x", .key_bytes = 1};
+    const struct kv_operation put = key_operation(KV_PUT, "x");
     struct kv *kv = kv_create();
 
     assert_non_null(kv);
@@ -49,8 +43,7 @@ static struct kv *store_with_one_write(void)
 
 TEST(sec8_cl2_retried_write_is_deduplicated_after_restoring_a_snapshot)
 {
-    const struct kv_operation delete = {
-        .type = KV_DELETE, .key = (const uint8_t *)"x", .key_bytes = 1};
+    const struct kv_operation delete = key_operation(KV_DELETE, "x");
     struct kv *kv = store_with_one_write();
     struct kv_fixture_bytes bytes = kv_fixture_snapshot(kv);
     struct kv *other = kv_fixture_restored(&bytes);
@@ -69,8 +62,7 @@ TEST(sec8_cl2_retried_write_is_deduplicated_after_restoring_a_snapshot)
 
 TEST(sec8_cl2_retried_transaction_is_not_executed_again)
 {
-    const struct kv_operation put = {
-        .type = KV_SET, .key = (const uint8_t *)"y", .key_bytes = 1};
+    const struct kv_operation put = key_operation(KV_SET, "y");
     const struct kv_command txn = {&put, 1, .session = 7, .number = 2,
                                    .ticket = 9};
     struct kv *kv = store_with_one_write();
@@ -167,12 +159,7 @@ TEST(sec7_snapshot_and_later_entries_give_the_same_state_as_the_whole_log)
         for (i = from + 1; i <= last; i++) {
             apply_entry(other, i, version_2_from);
         }
-        struct kv_fixture_bytes a = kv_fixture_snapshot(kv);
-        struct kv_fixture_bytes b = kv_fixture_snapshot(other);
-
-        kv_fixture_assert_equal(&a, &b);
-        kv_fixture_free(&a);
-        kv_fixture_free(&b);
+        kv_fixture_assert_same_state(kv, other);
         kv_destroy(kv);
         kv_destroy(other);
     }

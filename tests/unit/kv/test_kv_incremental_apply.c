@@ -72,10 +72,8 @@ static void apply_to_both(struct kv *kv, struct kv *other, raft_index index,
     static const struct kv_range all = {.is_prefix = true};
     const struct kv_command command = {.operations = op, .count = 1};
     uint8_t bytes[64];
-    const struct raft_entry entry = {.type = RAFT_ENTRY_COMMAND_2,
-                                     .byte_count =
-                                         (uint32_t)kv_command_size(&command),
-                                     .bytes = bytes};
+    const struct raft_entry entry =
+        kv_fixture_entry(RAFT_ENTRY_COMMAND_2, &command, bytes, sizeof(bytes));
     struct raft_effects out = {0};
     struct kv_stats before, seen;
     struct kv_outcome outcome;
@@ -84,7 +82,6 @@ static void apply_to_both(struct kv *kv, struct kv *other, raft_index index,
                                       .self = &waiter}};
     int steps = 1;
 
-    kv_command_encode(&command, bytes);
     kv_stats(kv, &before);
     kv_watch_begin(kv, &waiter.watch);
     while (!kv_apply_step(kv, index, &entry, &out, &outcome)) {
@@ -107,12 +104,7 @@ static void apply_to_both(struct kv *kv, struct kv *other, raft_index index,
     kv_stats(kv, &seen);
     t_u64_eq(seen.lock_count, 0);
     t_u64_eq(seen.applied_index, index);
-    struct kv_fixture_bytes a = kv_fixture_snapshot(kv);
-    struct kv_fixture_bytes b = kv_fixture_snapshot(other);
-
-    kv_fixture_assert_equal(&a, &b);
-    kv_fixture_free(&a);
-    kv_fixture_free(&b);
+    kv_fixture_assert_same_state(kv, other);
 }
 
 /* Locks all keys, applies `op` in steps, and checks how many keys are left. */
@@ -123,12 +115,10 @@ static void assert_applied_in_steps(int sessions, bool deletes_keys,
     struct kv *kv = kv_create();
     struct kv *other = kv_create();
     const raft_index last = lock_all(kv, sessions, deletes_keys);
-    struct kv_stats stats;
 
     (void)lock_all(other, sessions, deletes_keys);
     apply_to_both(kv, other, last + 1, op);
-    kv_stats(kv, &stats);
-    t_u64_eq(stats.key_count, keys_left);
+    t_u64_eq(kv_fixture_stats(kv).key_count, keys_left);
     kv_destroy(kv);
     kv_destroy(other);
 }
@@ -144,8 +134,8 @@ TEST(ending_a_session_with_many_locks_appears_atomic_to_readers)
 
 TEST(deleting_many_locked_keys_by_prefix_appears_atomic_to_readers)
 {
-    const struct kv_operation delete_prefix = {
-        .type = KV_DELETE_TREE, .key = (const uint8_t *)"k", .key_bytes = 1};
+    const struct kv_operation delete_prefix =
+        key_operation(KV_DELETE_TREE, "k");
     const struct kv_operation all = {.type = KV_DELETE_TREE};
 
     assert_applied_in_steps(KEYS, false, &delete_prefix, 0);
@@ -160,14 +150,10 @@ TEST(store_can_install_a_snapshot_while_an_entry_is_partly_applied)
                                     .session = FIRST_SESSION};
     const struct kv_command command = {.operations = &op, .count = 1};
     uint8_t bytes[64];
-    const struct raft_entry entry = {.type = RAFT_ENTRY_COMMAND_2,
-                                     .byte_count =
-                                         (uint32_t)kv_command_size(&command),
-                                     .bytes = bytes};
+    const struct raft_entry entry =
+        kv_fixture_entry(RAFT_ENTRY_COMMAND_2, &command, bytes, sizeof(bytes));
     struct raft_effects out = {0};
     struct kv_outcome outcome;
-
-    kv_command_encode(&command, bytes);
     struct kv *other = kv_create();
     const raft_index last = lock_all(other, 1, false);
 
@@ -188,10 +174,7 @@ TEST(store_can_install_a_snapshot_while_an_entry_is_partly_applied)
                              KV_RESTORE_DONE);
             kv_install(kv, restore);
             kv_restore_destroy(restore);
-            struct kv_fixture_bytes got = kv_fixture_snapshot(kv);
-
-            kv_fixture_assert_equal(&got, &expected);
-            kv_fixture_free(&got);
+            kv_fixture_assert_snapshot(kv, &expected);
         }
         kv_destroy(kv);
     }

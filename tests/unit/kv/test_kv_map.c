@@ -66,15 +66,13 @@ static size_t model_count_with_prefix(const struct kv_fixture *fixture,
 static void check_whole_map(const struct kv_fixture *fixture)
 {
     struct order order = {.last_bytes = 0};
-    struct kv_stats stats;
 
     kv_fixture_check(fixture);
     (void)kv_read(fixture->kv, &(struct kv_range){.is_prefix = true},
                   check_order, &order);
     t_u64_eq(order.count, model_count_with_prefix(fixture, (const uint8_t *)"",
                                                   0, &(raft_index){0}));
-    kv_stats(fixture->kv, &stats);
-    t_u64_eq(stats.bad_commands, 0);
+    t_u64_eq(kv_fixture_stats(fixture->kv).bad_commands, 0);
 }
 
 KV_TEST(store_matches_a_reference_implementation_after_random_commands, fixture)

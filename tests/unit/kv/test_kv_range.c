@@ -182,9 +182,7 @@ KV_TEST(writing_a_key_notifies_only_the_watchers_of_that_key_or_its_prefix,
         char key[16];
 
         (void)snprintf(key, sizeof(key), "%u/%s", i / 2, i % 2 ? "x" : "");
-        const struct kv_operation put = {.type = KV_PUT,
-                                         .key = (const uint8_t *)key,
-                                         .key_bytes = strlen(key)};
+        const struct kv_operation put = key_operation(KV_PUT, key);
 
         kv_fixture_apply(fixture->kv, ++fixture->index, &put, 1);
         for (unsigned own = i - i % 2; own <= i - i % 2 + 1; own++) {

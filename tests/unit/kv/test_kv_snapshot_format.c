@@ -31,10 +31,7 @@ TEST(version_1_snapshot_is_written_with_the_golden_bytes)
     struct kv *kv = kv_create();
 
     kv_fixture_put_bytes(kv, 1, "a", 1, "hi", 2);
-    struct kv_fixture_bytes bytes = kv_fixture_snapshot(kv);
-
-    kv_fixture_assert_equal(&bytes, &version_1);
-    kv_fixture_free(&bytes);
+    kv_fixture_assert_snapshot(kv, &version_1);
     kv_destroy(kv);
 }
 

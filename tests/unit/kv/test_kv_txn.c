@@ -10,6 +10,7 @@
 #include "cmd/raftsim/cluster/sim_random.h"
 #include "kv/internal.h"
 #include "tests/t.h"
+#include "tests/unit/kv/kv_fixture.h"
 
 enum { KEYS = 300, SESSIONS = 3, MAX_OPERATIONS = 6 };
 
@@ -144,14 +145,11 @@ static bool apply_steps(struct kv *kv, const struct kv_operation *ops,
 {
     static uint8_t bytes[1024];
     const struct kv_command command = {ops, count, 0, 0, 9};
-    const struct raft_entry entry = {.type = RAFT_ENTRY_COMMAND_3,
-                                     .byte_count =
-                                         (uint32_t)kv_command_size(&command),
-                                     .bytes = bytes};
+    const struct raft_entry entry =
+        kv_fixture_entry(RAFT_ENTRY_COMMAND_3, &command, bytes, sizeof(bytes));
     struct raft_effects out = {0};
     struct kv_stats before, seen;
 
-    kv_command_encode(&command, bytes);
     kv_stats(kv, &before);
     for (int step = 0; step < max_steps; step++) {
         const uint64_t pairs = kv_tree_sums(kv->root, KV_ALL_PAIRS).pair_count;
@@ -210,7 +208,6 @@ TEST(failed_transaction_leaves_all_locks_in_place)
     struct kv *kv = with_locked_keys();
     struct kv_internal_range locks;
     struct kv_outcome outcome;
-    struct kv_stats stats;
     int removed_locks = 0;
 
     kv_internal_range(KV_INTERNAL_LOCK, 0, &locks);
@@ -222,8 +219,7 @@ TEST(failed_transaction_leaves_all_locks_in_place)
     kv_watch_end(kv, &watch);
     t_u64_eq(outcome.result, KV_CONDITION_FAILED);
     assert_int_equal(removed_locks, 0);
-    kv_stats(kv, &stats);
-    t_u64_eq(stats.lock_count, LOCKED_KEYS);
+    t_u64_eq(kv_fixture_stats(kv).lock_count, LOCKED_KEYS);
     kv_destroy(kv);
 }
 
@@ -254,8 +250,7 @@ static bool feed(void *restore, const void *bytes, size_t byte_count)
  * them, and that such servers cannot join. */
 TEST(restoring_a_snapshot_preserves_the_format_version_that_transactions_need)
 {
-    const struct kv_operation get = {
-        .type = KV_GET_TREE, .key = (const uint8_t *)"k", .key_bytes = 1};
+    const struct kv_operation get = key_operation(KV_GET_TREE, "k");
     struct kv *kv = kv_create(), *other = kv_create();
     struct kv_snapshot snapshot;
 
@@ -278,8 +273,7 @@ TEST(transaction_is_encoded_with_the_golden_bytes)
     static const uint8_t expected[] = {3, 1, 0, 0, 0, 5, 0, 0, 0, 0, 0,
                                        0, 0, 7, 0, 0, 0, 0, 0, 0, 0, 9,
                                        0, 0, 0, 0, 0, 0, 0, 2, 1, 0, 'k'};
-    struct kv_operation op = {
-        .type = KV_DELETE, .key = (const uint8_t *)"k", .key_bytes = 1};
+    struct kv_operation op = key_operation(KV_DELETE, "k");
     struct kv_command command = {&op, 1, 5, 7, 9};
     struct kv_command_reader reader;
     uint8_t bytes[128];

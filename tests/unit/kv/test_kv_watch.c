@@ -14,17 +14,11 @@ static struct kv_range prefix(const char *text)
     return (struct kv_range){(const uint8_t *)text, strlen(text), true};
 }
 
-static struct kv_operation on_key(enum kv_operation_type type, const char *key)
-{
-    return (struct kv_operation){
-        .type = type, .key = (const uint8_t *)key, .key_bytes = strlen(key)};
-}
-
 /* Applies an entry with one operation, and returns its index. */
 static raft_index apply(struct kv_fixture *fixture, enum kv_operation_type type,
                         const char *key)
 {
-    const struct kv_operation operation = on_key(type, key);
+    const struct kv_operation operation = key_operation(type, key);
 
     kv_fixture_apply(fixture->kv, ++fixture->index, &operation, 1);
     return fixture->index;
@@ -66,9 +60,9 @@ static void begin(struct kv *kv, struct watcher *watcher, const char *text)
 KV_TEST(command_that_writes_several_keys_notifies_each_watcher_only_once,
         fixture)
 {
-    const struct kv_operation puts[] = {on_key(KV_PUT, "app/1"),
-                                        on_key(KV_PUT, "app/2"),
-                                        on_key(KV_PUT, "app/3")};
+    const struct kv_operation puts[] = {key_operation(KV_PUT, "app/1"),
+                                        key_operation(KV_PUT, "app/2"),
+                                        key_operation(KV_PUT, "app/3")};
     struct watcher watchers[4];
 
     for (size_t i = 0; i < T_COUNT(watchers); i++) {
@@ -168,8 +162,8 @@ KV_TEST(deleting_a_very_long_key_is_reported_as_a_change, fixture)
 
 KV_TEST(deletion_in_a_failed_transaction_is_not_reported_as_a_change, fixture)
 {
-    const struct kv_operation operations[] = {on_key(KV_DELETE, "config/a"),
-                                              on_key(KV_GET, "missing")};
+    const struct kv_operation operations[] = {
+        key_operation(KV_DELETE, "config/a"), key_operation(KV_GET, "missing")};
     const struct kv_command command = {
         .operations = operations, .count = T_COUNT(operations), .ticket = 1};
     const raft_index seen = apply(fixture, KV_SET, "config/a");

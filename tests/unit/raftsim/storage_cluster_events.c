@@ -6,6 +6,7 @@
 #include <stdio.h>
 
 #include "tests/t.h"
+#include "tests/unit/kv/kv_fixture.h"
 #include "tests/unit/raftsim/storage_cluster.h"
 
 enum { KEY_BYTES = 24, COMMAND_BYTES = 128 };
@@ -82,13 +83,9 @@ void storage_cluster_write(struct storage_cluster *cluster, size_t server_index)
                                      .value = (const uint8_t *)"v",
                                      .value_bytes = 1};
     const struct kv_command command = {.operations = &put, .count = 1};
-    const struct raft_entry entry = {.type = RAFT_ENTRY_COMMAND,
-                                     .byte_count =
-                                         (uint32_t)kv_command_size(&command),
-                                     .bytes = bytes};
+    const struct raft_entry entry =
+        kv_fixture_entry(RAFT_ENTRY_COMMAND, &command, bytes, sizeof(bytes));
 
-    assert_true(entry.byte_count <= sizeof(bytes));
-    kv_command_encode(&command, bytes);
     *write = (struct storage_cluster_write){.server_index = server_index,
                                             .incarnation = server->incarnation};
     if (raft_node_propose(server->node, &entry, 1, &write->index,

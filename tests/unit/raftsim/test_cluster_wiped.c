@@ -13,6 +13,7 @@
 
 #include "cmd/raftsim/cluster/cluster.h"
 #include "tests/unit/common/rule_coverage.h"
+#include "tests/unit/kv/kv_fixture.h"
 
 enum { NEW_ID = 10, MANY_TICKS = 1000 };
 
@@ -54,15 +55,11 @@ static void put_x(struct cluster *cluster, size_t server_index)
                                      .value_bytes = 1};
     const struct kv_command command = {.operations = &put, .count = 1};
     uint8_t bytes[64];
-    const struct raft_entry entry = {.type = RAFT_ENTRY_COMMAND,
-                                     .byte_count =
-                                         (uint32_t)kv_command_size(&command),
-                                     .bytes = bytes};
+    const struct raft_entry entry =
+        kv_fixture_entry(RAFT_ENTRY_COMMAND, &command, bytes, sizeof(bytes));
     raft_index index;
     raft_term term;
 
-    assert_true(entry.byte_count <= sizeof(bytes));
-    kv_command_encode(&command, bytes);
     assert_int_equal(
         cluster_propose(cluster, server_index, &entry, 1, &index, &term),
         RAFT_OK);
