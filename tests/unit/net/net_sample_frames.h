@@ -31,5 +31,7 @@ void sample_fix_checksums(uint8_t *bytes, size_t body_bytes);
  * past the end. */
 enum frame_error sample_decode(const uint8_t *bytes, size_t count,
                                struct frame *frame, size_t *used);
+/* Like sample_decode(), but discards the frame. */
+enum frame_error sample_decode_error(const uint8_t *bytes, size_t count);
 
 #endif

@@ -64,8 +64,7 @@ void switch_fixture_accept(unsigned version)
 void switch_fixture_expect_request(void)
 {
     switch_fixture_accept(SWITCH_VERSION);
-    UNTIL(mock_peer_count_frames(&switch_fixture.other, FRAME_SWITCH_CLUSTER,
-                                 SWITCH_VERSION) == 1);
+    UNTIL(switch_fixture_received(FRAME_SWITCH_CLUSTER) == 1);
 }
 
 void switch_fixture_expect_retry(void)
@@ -80,4 +79,9 @@ void switch_fixture_decline(void)
                          OTHER_CLUSTER);
     UNTIL(switch_fixture_peer().declined);
     mock_peer_close(&switch_fixture.other);
+}
+
+size_t switch_fixture_received(unsigned type)
+{
+    return mock_peer_count_frames(&switch_fixture.other, type, SWITCH_VERSION);
 }

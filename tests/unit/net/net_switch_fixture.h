@@ -3,9 +3,8 @@
  * net_switch_fixture.h - a test fixture in which server 1 asks a mock server 2
  * to leave its own cluster and join server 1's.
  *
- * Run a test between switch_fixture_setup() and switch_fixture_teardown().
- * Start the request with switch_fixture_set_target(), and play server 2 with
- * the other functions.
+ * Define tests with SWITCH_TEST(). Start the request with
+ * switch_fixture_set_target(), and play server 2 with the other functions.
  */
 #ifndef NET_NET_SWITCH_FIXTURE_H
 #define NET_NET_SWITCH_FIXTURE_H
@@ -26,6 +25,8 @@ struct switch_fixture {
 extern struct switch_fixture switch_fixture;
 int switch_fixture_setup(void **state);
 int switch_fixture_teardown(void **state);
+#define SWITCH_TEST(name) \
+    TEST_AROUND(name, switch_fixture_setup, switch_fixture_teardown)
 
 /* Makes `address` the only one that server 1 dials, expecting server `id`
  * there. If request_switch is true, server 1 asks that server to change
@@ -38,6 +39,8 @@ void switch_fixture_set_target(raft_server_id id, const char *address,
 void switch_fixture_clear_targets(void);
 /* Returns what server 1 knows about the server that it dials. */
 struct net_peer_stats switch_fixture_peer(void);
+/* Returns how many frames of this type server 2 has received. */
+size_t switch_fixture_received(unsigned type);
 
 /* Makes server 2 accept a connection and send a HELLO with this protocol
  * version. */

@@ -59,15 +59,12 @@ TEST(partial_frame_is_reported_as_incomplete)
 {
     for (int kind = 0; kind < SAMPLE_KINDS; kind++) {
         uint8_t bytes[SAMPLE_MAX_BYTES];
-        struct frame frame;
-        size_t used = 0;
         const size_t count = sample_frame(bytes, kind, 5);
 
         for (size_t length = 0; length < count; length++) {
-            t_u64_eq(sample_decode(bytes, length, &frame, &used),
-                     FRAME_INCOMPLETE);
+            t_u64_eq(sample_decode_error(bytes, length), FRAME_INCOMPLETE);
         }
-        t_u64_eq(sample_decode(bytes, count, &frame, &used), FRAME_OK);
+        t_u64_eq(sample_decode_error(bytes, count), FRAME_OK);
     }
 }
 
@@ -93,13 +90,11 @@ TEST(frame_body_is_accepted_exactly_up_to_the_size_limit)
                                        .append_entries = {.leader_id = 1,
                                                           .entries = &entry,
                                                           .entry_count = 1}};
-        struct frame frame;
-        size_t used = 0;
         const size_t count = frame_put_message(bytes, 1, 1, &m);
 
         t_u64_eq(count, FRAME_HEADER_BYTES + APPEND_FIXED_BYTES +
                             ENTRY_HEADER_BYTES + size);
-        t_u64_eq(sample_decode(bytes, count, &frame, &used),
+        t_u64_eq(sample_decode_error(bytes, count),
                  size <= max_entry_bytes ? FRAME_OK : FRAME_TOO_LONG);
     }
     free(contents);

@@ -16,15 +16,13 @@ TEST(frame_with_any_changed_byte_is_rejected)
 {
     for (int kind = 0; kind < SAMPLE_KINDS; kind++) {
         uint8_t bytes[SAMPLE_MAX_BYTES];
-        struct frame frame;
-        size_t used = 0;
         const size_t count = sample_frame(bytes, kind, 5);
 
         for (size_t at = 0; at < count; at++) {
             for (unsigned flip = 1; flip < 256; flip++) {
                 bytes[at] ^= (uint8_t)flip;
                 const enum frame_error error =
-                    sample_decode(bytes, count, &frame, &used);
+                    sample_decode_error(bytes, count);
                 assert_true(error == FRAME_BAD_MAGIC ||
                             error == FRAME_BAD_VERSION ||
                             error == FRAME_BAD_CHECKSUM);
@@ -48,15 +46,13 @@ TEST(body_length_is_validated_before_the_body_arrives)
         {UINT32_MAX, FRAME_TOO_LONG},
     };
     uint8_t bytes[SAMPLE_MAX_BYTES];
-    struct frame frame;
-    size_t used = 0;
 
     sample_frame(bytes, RAFT_TIMEOUT_NOW, 5);
     for (size_t i = 0; i < T_COUNT(cases); i++) {
         put_u32(bytes + AT_BODY_LENGTH, cases[i].length);
         put_u32(bytes + AT_BODY_CRC, crc32c(0, bytes + FRAME_HEADER_BYTES, 0));
         put_u32(bytes + AT_HEADER_CRC, crc32c(0, bytes, AT_HEADER_CRC));
-        t_u64_eq(sample_decode(bytes, FRAME_HEADER_BYTES, &frame, &used),
+        t_u64_eq(sample_decode_error(bytes, FRAME_HEADER_BYTES),
                  cases[i].expected);
     }
 }
@@ -138,15 +134,12 @@ TEST(frame_with_an_invalid_field_is_rejected_despite_valid_checksums)
         const struct field_edit *edit = &field_edits[i];
         uint8_t bytes[SAMPLE_MAX_BYTES];
         uint8_t number[8];
-        struct frame frame;
-        size_t used = 0;
         const size_t count = sample_frame(bytes, edit->kind, 5);
 
         put_u64(number, edit->value);
         memcpy(bytes + edit->at, number, edit->width);
         sample_fix_checksums(bytes, count - FRAME_HEADER_BYTES);
-        const enum frame_error error =
-            sample_decode(bytes, count, &frame, &used);
+        const enum frame_error error = sample_decode_error(bytes, count);
         if (error != edit->expected) {
             fail_msg("field_edits[%zu]: %s", i, frame_error_text(error));
         }
@@ -157,14 +150,11 @@ TEST(extra_byte_at_the_end_of_a_body_is_rejected)
 {
     for (int kind = 0; kind < SAMPLE_KINDS; kind++) {
         uint8_t bytes[SAMPLE_MAX_BYTES] = {0};
-        struct frame frame;
-        size_t used = 0;
         const size_t count = sample_frame(bytes, kind, 5);
 
         bytes[count] = 0;
         sample_fix_checksums(bytes, count + 1 - FRAME_HEADER_BYTES);
-        t_u64_eq(sample_decode(bytes, count + 1, &frame, &used),
-                 FRAME_MALFORMED);
+        t_u64_eq(sample_decode_error(bytes, count + 1), FRAME_MALFORMED);
     }
 }
 
@@ -172,13 +162,11 @@ TEST(truncated_body_with_valid_checksums_is_rejected)
 {
     for (int kind = 0; kind < SAMPLE_KINDS; kind++) {
         uint8_t bytes[SAMPLE_MAX_BYTES];
-        struct frame frame;
-        size_t used = 0;
         const size_t count = sample_frame(bytes, kind, 5);
 
         for (size_t cut = FRAME_HEADER_BYTES; cut < count; cut++) {
             sample_fix_checksums(bytes, cut - FRAME_HEADER_BYTES);
-            t_u64_eq(sample_decode(bytes, cut, &frame, &used), FRAME_MALFORMED);
+            t_u64_eq(sample_decode_error(bytes, cut), FRAME_MALFORMED);
         }
     }
 }
@@ -188,15 +176,13 @@ TEST(frame_must_carry_the_protocol_version_that_introduced_its_type)
 {
     for (int kind = 0; kind < SAMPLE_KINDS; kind++) {
         uint8_t bytes[SAMPLE_MAX_BYTES];
-        struct frame frame;
-        size_t used = 0;
         const size_t count = sample_frame(bytes, kind, 5);
         const uint8_t own_version = bytes[AT_VERSION];
 
         for (unsigned version = 1; version <= FRAME_VERSION; version++) {
             bytes[AT_VERSION] = (uint8_t)version;
             sample_fix_checksums(bytes, count - FRAME_HEADER_BYTES);
-            t_u64_eq(sample_decode(bytes, count, &frame, &used),
+            t_u64_eq(sample_decode_error(bytes, count),
                      version == own_version ? FRAME_OK : FRAME_BAD_TYPE);
         }
     }
@@ -205,17 +191,15 @@ TEST(frame_must_carry_the_protocol_version_that_introduced_its_type)
 TEST(unknown_version_and_bad_magic_give_different_errors)
 {
     uint8_t bytes[SAMPLE_MAX_BYTES];
-    struct frame frame;
-    size_t used = 0;
 
     sample_frame(bytes, 0, 1);
     for (unsigned version = 0; version <= UINT16_MAX; version++) {
         put_u16(bytes + AT_VERSION, (uint16_t)version);
-        t_u64_eq(sample_decode(bytes, AT_VERSION + 2, &frame, &used),
+        t_u64_eq(sample_decode_error(bytes, AT_VERSION + 2),
                  version >= 1 && version <= FRAME_VERSION ? FRAME_INCOMPLETE
                                                           : FRAME_BAD_VERSION);
     }
-    t_u64_eq(sample_decode((const uint8_t *)"GET / HTTP/1.1", 2, &frame, &used),
+    t_u64_eq(sample_decode_error((const uint8_t *)"GET / HTTP/1.1", 2),
              FRAME_BAD_MAGIC);
 }
 
@@ -365,8 +349,6 @@ static enum frame_error decode_edited_chunk(const struct chunk_edit *chunk_edit,
                                             size_t body_bytes)
 {
     uint8_t bytes[SAMPLE_MAX_BYTES];
-    struct frame frame;
-    size_t used = 0;
 
     frame_put_message(bytes, 99, 5, &chunk);
     for (size_t i = 0; i < 2; i++) {
@@ -377,7 +359,7 @@ static enum frame_error decode_edited_chunk(const struct chunk_edit *chunk_edit,
                chunk_edit->changes[i].width);
     }
     sample_fix_checksums(bytes, body_bytes);
-    return sample_decode(bytes, FRAME_HEADER_BYTES + body_bytes, &frame, &used);
+    return sample_decode_error(bytes, FRAME_HEADER_BYTES + body_bytes);
 }
 
 TEST(snapshot_chunk_with_inconsistent_fields_is_rejected)

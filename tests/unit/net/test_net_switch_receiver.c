@@ -36,6 +36,8 @@ static int close_server(void **state)
     return test_peer_teardown(state);
 }
 
+#define REQUEST_TEST(name) TEST_AROUND(name, open_server, close_server)
+
 static void connect_as(struct mock_peer *peer, raft_server_id id,
                        uint64_t cluster_id, raft_server_id to)
 {
@@ -66,8 +68,7 @@ static size_t count_declined(struct mock_peer *peer)
     return mock_peer_count_frames(peer, FRAME_DECLINED, SWITCH_VERSION);
 }
 
-TEST_AROUND(request_to_change_clusters_is_passed_to_the_callback, open_server,
-            close_server)
+REQUEST_TEST(request_to_change_clusters_is_passed_to_the_callback)
 {
     connect_as(&leader, LEADER, THEIR_CLUSTER, SELF);
     const uint64_t rejected = test_peer_rejected(server);
@@ -83,8 +84,7 @@ TEST_AROUND(request_to_change_clusters_is_passed_to_the_callback, open_server,
 
 /* Further requests are rejected, even after the peer has sent a new HELLO or
  * the server has refused the first request. */
-TEST_AROUND(only_one_request_to_change_clusters_is_handled_per_connection,
-            open_server, close_server)
+REQUEST_TEST(only_one_request_to_change_clusters_is_handled_per_connection)
 {
     connect_as(&leader, LEADER, THEIR_CLUSTER, SELF);
     const uint64_t rejected = test_peer_rejected(server);
@@ -108,8 +108,7 @@ TEST_AROUND(only_one_request_to_change_clusters_is_handled_per_connection,
     assert_false(leader.closed);
 }
 
-TEST_AROUND(request_to_change_clusters_is_refused_if_no_callback_is_set,
-            open_server, close_server)
+REQUEST_TEST(request_to_change_clusters_is_refused_if_no_callback_is_set)
 {
     test_peer_close(server);
     server->ignores_switch_requests = true;
@@ -126,8 +125,7 @@ TEST_AROUND(request_to_change_clusters_is_refused_if_no_callback_is_set,
 
 /* net_decline() sends one DECLINED frame on each connection that carried a
  * request from the given server. */
-TEST_AROUND(refusal_to_change_clusters_is_sent_only_to_the_peer_that_asked,
-            open_server, close_server)
+REQUEST_TEST(refusal_to_change_clusters_is_sent_only_to_the_peer_that_asked)
 {
     enum { ASKED, ASKED_TOO, NOT_ASKED, ANOTHER, COUNT };
     struct mock_peer others[COUNT];
@@ -190,8 +188,7 @@ static const struct {
     {OUR_CLUSTER, THEIR_CLUSTER, SELF + 8, THEIR_CLUSTER, SELF + 8},
 };
 
-TEST_AROUND(request_to_change_clusters_is_dropped_if_its_ids_are_wrong,
-            open_server, close_server)
+REQUEST_TEST(request_to_change_clusters_is_dropped_if_its_ids_are_wrong)
 {
     for (size_t i = 0; i < T_COUNT(invalid_requests); i++) {
         test_peer_close(server);
@@ -214,8 +211,7 @@ TEST_AROUND(request_to_change_clusters_is_dropped_if_its_ids_are_wrong,
     }
 }
 
-TEST_AROUND(unidentified_peer_cannot_ask_a_server_to_change_clusters,
-            open_server, close_server)
+REQUEST_TEST(unidentified_peer_cannot_ask_a_server_to_change_clusters)
 {
     mock_peer_connect(&leader, server);
     request_switch(&leader); /* before HELLO */
@@ -236,8 +232,7 @@ TEST_AROUND(unidentified_peer_cannot_ask_a_server_to_change_clusters,
 
 /* A connected member already has the sender's server ID. If the server agreed,
  * it could not tell its new leader from that member. */
-TEST_AROUND(request_to_change_clusters_is_rejected_if_the_senders_id_is_in_use,
-            open_server, close_server)
+REQUEST_TEST(request_to_change_clusters_is_rejected_if_the_senders_id_is_in_use)
 {
     struct test_peer *member = test_peer_create_open(LEADER, OUR_CLUSTER);
 
@@ -259,8 +254,7 @@ TEST_AROUND(request_to_change_clusters_is_rejected_if_the_senders_id_is_in_use,
 /* Only the side that accepted a connection may send DECLINED on it. The server
  * drops such a frame from a peer of another cluster, and closes the connection
  * if it comes from a member. */
-TEST_AROUND(server_rejects_a_refusal_from_a_peer_that_it_did_not_dial,
-            open_server, close_server)
+REQUEST_TEST(server_rejects_a_refusal_from_a_peer_that_it_did_not_dial)
 {
     connect_as(&leader, LEADER, THEIR_CLUSTER, SELF);
     const uint64_t rejected = test_peer_rejected(server);

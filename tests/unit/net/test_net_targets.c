@@ -27,13 +27,13 @@ NET_TEST(server_dials_every_member_of_its_configuration_except_itself)
     config.members[1].id = 2;
     memcpy(config.members[0].address, a->listen, sizeof(a->listen));
     memcpy(config.members[1].address, b->listen, sizeof(b->listen));
-    net_transport(a->net).configure(a->net, &config);
+    test_peer_configure(a, &config);
     UNTIL(test_peer_connected(a, 2));
     t_u64_eq(test_peer_peers(a->net, peers, 4), 1);
     t_u64_eq(peers[0].server_id, 2);
     assert_string_equal(peers[0].address, b->listen);
     config.member_count = 1;
-    net_transport(a->net).configure(a->net, &config);
+    test_peer_configure(a, &config);
     t_u64_eq(test_peer_peers(a->net, peers, 4), 0);
     test_peer_heartbeat(a, 2, 1, 0);
     t_u64_eq(test_peer_dropped(a), 1);

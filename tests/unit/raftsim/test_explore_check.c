@@ -56,6 +56,8 @@ static int tear_down(void **state)
     return 0;
 }
 
+#define CHECK_TEST(name) TEST_AROUND(name, set_up, tear_down)
+
 static void assert_violation(const char *expected)
 {
     executor_check(&executor);
@@ -67,7 +69,7 @@ static struct raft_snapshot *snapshot_meta(void)
     return &executor.server.disk.snapshot.meta;
 }
 
-TEST_AROUND(model_checker_accepts_a_valid_server_state, set_up, tear_down)
+CHECK_TEST(model_checker_accepts_a_valid_server_state)
 {
     executor_check(&executor);
     assert_string_equal(executor.violation, "");
@@ -81,39 +83,37 @@ TEST_AROUND(model_checker_accepts_a_valid_server_state, set_up, tear_down)
     t_u64_eq(executor.machine.count, 3);
 }
 
-TEST_AROUND(gap_between_snapshot_and_log_is_reported, set_up, tear_down)
+CHECK_TEST(gap_between_snapshot_and_log_is_reported)
 {
     executor.server.disk.log_base = 4;
     assert_violation("...begins after entry 4...entry 3...");
 }
 
-TEST_AROUND(snapshot_with_wrong_last_index_is_reported, set_up, tear_down)
+CHECK_TEST(snapshot_with_wrong_last_index_is_reported)
 {
     snapshot_meta()->last_index = 4;
     assert_violation("...up to a different entry...");
 }
 
-TEST_AROUND(snapshot_with_wrong_last_term_is_reported, set_up, tear_down)
+CHECK_TEST(snapshot_with_wrong_last_term_is_reported)
 {
     snapshot_meta()->last_term = 1;
     assert_violation("...up to a different entry...");
 }
 
-TEST_AROUND(snapshot_with_wrong_members_is_reported, set_up, tear_down)
+CHECK_TEST(snapshot_with_wrong_members_is_reported)
 {
     snapshot_meta()->config.members[0].id = 2;
     assert_violation("...does not record...configuration...");
 }
 
-TEST_AROUND(snapshot_with_wrong_configuration_index_is_reported, set_up,
-            tear_down)
+CHECK_TEST(snapshot_with_wrong_configuration_index_is_reported)
 {
     snapshot_meta()->config.index = 2;
     assert_violation("...does not record...configuration...");
 }
 
-TEST_AROUND(snapshot_that_differs_between_memory_and_disk_is_reported, set_up,
-            tear_down)
+CHECK_TEST(snapshot_that_differs_between_memory_and_disk_is_reported)
 {
     const struct raft_snapshot newer = {
         .last_index = 4,
@@ -127,21 +127,19 @@ TEST_AROUND(snapshot_that_differs_between_memory_and_disk_is_reported, set_up,
 
 /* The model sets keep_entries to 1, so compaction left entry 3 in the log
  * although the snapshot also holds it. Corrupt the snapshot's copy. */
-TEST_AROUND(entry_that_differs_between_log_and_snapshot_is_reported, set_up,
-            tear_down)
+CHECK_TEST(entry_that_differs_between_log_and_snapshot_is_reported)
 {
     executor.server.disk.snapshot.bytes[STATE_CODEC_CHUNK_BYTES + 3]++;
     assert_violation("...disagree about entry 3...");
 }
 
-TEST_AROUND(applying_the_wrong_command_is_reported, set_up, tear_down)
+CHECK_TEST(applying_the_wrong_command_is_reported)
 {
     executor.machine.payloads[3]++;
     assert_violation("Fig3:SMS: ...");
 }
 
-TEST_AROUND(state_machine_that_lacks_an_applied_entry_is_reported, set_up,
-            tear_down)
+CHECK_TEST(state_machine_that_lacks_an_applied_entry_is_reported)
 {
     executor.machine.count--;
     assert_violation("Fig3:SMS: ...");
@@ -149,8 +147,7 @@ TEST_AROUND(state_machine_that_lacks_an_applied_entry_is_reported, set_up,
 
 /* This test replaces the server from set_up() with one that has no snapshot.
  * Otherwise the wrong configuration in the snapshot would be reported first. */
-TEST_AROUND(server_whose_configuration_is_not_in_its_log_is_reported, set_up,
-            tear_down)
+CHECK_TEST(server_whose_configuration_is_not_in_its_log_is_reported)
 {
     tear_down(NULL);
     executor = (struct executor){.model = &config_outside_log};
@@ -162,7 +159,7 @@ TEST_AROUND(server_whose_configuration_is_not_in_its_log_is_reported, set_up,
 
 /* ---- Bugs in raft/node/ -------------------------------------------------- */
 
-TEST_AROUND(applying_an_entry_twice_is_reported, set_up, tear_down)
+CHECK_TEST(applying_an_entry_twice_is_reported)
 {
     struct raft_node *node = executor.server.node;
 
@@ -176,8 +173,7 @@ TEST_AROUND(applying_an_entry_twice_is_reported, set_up, tear_down)
 /* Setting `persisted` makes S1 believe that its first disk write has already
  * completed. It therefore sends RequestVote before its new term and vote are on
  * disk. */
-TEST_AROUND(requesting_votes_before_the_term_is_on_disk_is_reported, set_up,
-            tear_down)
+CHECK_TEST(requesting_votes_before_the_term_is_on_disk_is_reported)
 {
     static const struct explore_model slow = {.name = "slow",
                                               .disk_events = true};

@@ -24,9 +24,7 @@ static struct test_peer *peers[COUNT];
 
 static void configure(struct test_peer *test_peer)
 {
-    const struct raft_transport transport = net_transport(test_peer->net);
-
-    transport.configure(transport.self, raft_node_config(node_fixture.node));
+    test_peer_configure(test_peer, raft_node_config(node_fixture.node));
 }
 
 /* Starts server 1 with a configuration that lists servers 1, 2 and 3 at the
@@ -67,6 +65,8 @@ static int tear_down(void **state)
     return test_peer_teardown(state);
 }
 
+#define ADDRESS_TEST(name) TEST_AROUND(name, set_up, tear_down)
+
 /* Returns the member list that server 1 would propose, and asserts that it has
  * no duplicate address. */
 static struct raft_change build_update(void)
@@ -104,8 +104,7 @@ static void await_all_corrected(void)
     UNTIL(is_corrected());
 }
 
-TEST_AROUND(new_member_list_is_correct_after_two_peers_swap_addresses, set_up,
-            tear_down)
+ADDRESS_TEST(new_member_list_is_correct_after_two_peers_swap_addresses)
 {
     given_listed_addresses(peers[0]->listen, peers[2]->listen,
                            peers[1]->listen);
@@ -115,8 +114,7 @@ TEST_AROUND(new_member_list_is_correct_after_two_peers_swap_addresses, set_up,
 /* Server 1 now listens at the listed address of server 2, so dialing server 2
  * only reaches itself. It must discover that server 2 has moved to the old
  * address of server 1. */
-TEST_AROUND(new_member_list_is_correct_after_swapping_addresses_with_a_peer,
-            set_up, tear_down)
+ADDRESS_TEST(new_member_list_is_correct_after_swapping_addresses_with_a_peer)
 {
     struct net_peer_stats peer;
 
@@ -133,8 +131,7 @@ TEST_AROUND(new_member_list_is_correct_after_swapping_addresses_with_a_peer,
  * 3. It cannot dial server 3, so it must rely on the address that server 3
  * advertises.
  */
-TEST_AROUND(new_member_list_is_correct_after_all_members_rotate_addresses,
-            set_up, tear_down)
+ADDRESS_TEST(new_member_list_is_correct_after_all_members_rotate_addresses)
 {
     given_listed_addresses(peers[1]->listen, peers[2]->listen,
                            peers[0]->listen);
@@ -145,8 +142,7 @@ TEST_AROUND(new_member_list_is_correct_after_all_members_rotate_addresses,
 /* Server 1 dials the listed address of server 2, and server 3 responds. Server
  * 3 is a member too, so this does not mean that a new server has replaced
  * server 2. */
-TEST_AROUND(member_is_not_treated_as_replaced_if_a_peer_takes_its_address,
-            set_up, tear_down)
+ADDRESS_TEST(member_is_not_treated_as_replaced_if_a_peer_takes_its_address)
 {
     struct net_peer_stats peer = {0};
 
@@ -162,8 +158,7 @@ TEST_AROUND(member_is_not_treated_as_replaced_if_a_peer_takes_its_address,
 /* Server 3 is down, and server 2 now listens at the listed address of server 3.
  * Recording that would list the address twice, so only the address of server 1
  * can be corrected. */
-TEST_AROUND(address_is_not_updated_if_two_members_would_then_share_it, set_up,
-            tear_down)
+ADDRESS_TEST(address_is_not_updated_if_two_members_would_then_share_it)
 {
     struct raft_change wanted;
 
@@ -181,8 +176,7 @@ TEST_AROUND(address_is_not_updated_if_two_members_would_then_share_it, set_up,
 
 /* Server 2 has left the cluster but kept its ID, so its new address must not
  * enter the configuration. */
-TEST_AROUND(address_of_a_server_that_left_the_cluster_is_not_updated, set_up,
-            tear_down)
+ADDRESS_TEST(address_of_a_server_that_left_the_cluster_is_not_updated)
 {
     static const char old[] = "127.0.0.1:2";
 
@@ -196,8 +190,7 @@ TEST_AROUND(address_of_a_server_that_left_the_cluster_is_not_updated, set_up,
     assert_string_equal(build_update().members[1].address, old);
 }
 
-TEST_AROUND(no_update_is_needed_if_all_member_addresses_are_correct, set_up,
-            tear_down)
+ADDRESS_TEST(no_update_is_needed_if_all_member_addresses_are_correct)
 {
     struct raft_change wanted = {0};
 
