@@ -158,6 +158,20 @@ void node_fixture_start(struct node_fixture *node_fixture, size_t server_count)
     assert_int_equal(raft_node_start(node_fixture->node, &from), RAFT_OK);
 }
 
+void node_fixture_win(struct node_fixture *node_fixture, raft_term term)
+{
+    const struct raft_message vote = {
+        .type = RAFT_REQUEST_VOTE_RESULT,
+        .from = 2,
+        .to = 1,
+        .term = term,
+        .request_vote_result = {.vote_granted = true, .asked_term = term}};
+
+    assert_int_equal(raft_node_tick(node_fixture->node, 20), RAFT_OK);
+    assert_int_equal(node_fixture_persist(node_fixture), RAFT_OK);
+    assert_int_equal(raft_node_receive(node_fixture->node, &vote), RAFT_OK);
+}
+
 void node_fixture_destroy(struct node_fixture *node_fixture)
 {
     for (int i = 0; i < RAFT_RULE_COUNT; i++) {

@@ -44,7 +44,12 @@ void node_fixture_start(struct node_fixture *node_fixture, size_t server_count);
  * term 1. */
 void node_fixture_lead_alone(struct node_fixture *node_fixture,
                              const struct raft_options *options);
+/* Lets the node time out, and win `term` with the vote of server 2. */
+void node_fixture_win(struct node_fixture *node_fixture, raft_term term);
 void node_fixture_destroy(struct node_fixture *node_fixture);
+/* Defines a test that creates its fixture, but need not destroy it. */
+#define NODE_TEST(name, f) \
+    TEST_OWNING(name, struct node_fixture, f, node_fixture_destroy)
 
 /* Fails the test unless the call log equals `expected`, and then clears the
  * log. */

@@ -9,7 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "tests/unit/common/temp_file.h"
+#include "tests/unit/common/log_capture.h"
 #include "tests/unit/raftd/flags_fixture.h"
 
 enum { MAX_WORDS = 24, WORDS_BYTES = 2048 };
@@ -44,8 +44,6 @@ int flags_read(const char *line, struct raftd_options *options)
     static char text[WORDS_BYTES];
     char **saved_environ = environ;
     char *words[MAX_WORDS + 1] = {NULL};
-    FILE *file = temp_file_open();
-    const int saved_stderr = dup(STDERR_FILENO);
     size_t count = 0;
 
     snprintf(text, sizeof(text), "%s", line);
@@ -55,22 +53,14 @@ int flags_read(const char *line, struct raftd_options *options)
     }
     flags_clear_environment();
     const size_t used = set_variables(words, count);
-    assert_non_null(file);
-    fflush(stderr);
-    dup2(fileno(file), STDERR_FILENO);
+    log_capture_start();
     const int code =
         raftd_options_read((int)(count - used), words + used, options);
-    fflush(stderr);
-    dup2(saved_stderr, STDERR_FILENO);
-    close(saved_stderr);
+    snprintf(flags_fixture.stderr_text, sizeof(flags_fixture.stderr_text), "%s",
+             log_capture_stop());
     for (size_t i = 0; i < used; i++) {
         unsetenv(words[i]);
     }
     environ = saved_environ;
-    rewind(file);
-    flags_fixture
-        .stderr_text[fread(flags_fixture.stderr_text, 1,
-                           sizeof(flags_fixture.stderr_text) - 1, file)] = '\0';
-    fclose(file);
     return code;
 }

@@ -12,7 +12,7 @@
 #include "net/server/logger.h"
 #include "net/server/snapshots/snapshot_thread.h"
 #include "tests/t.h"
-#include "tests/unit/common/temp_file.h"
+#include "tests/unit/common/log_capture.h"
 #include "tests/unit/kv/kv_fixture.h"
 #include "tests/unit/raftd/recovery_fixture.h"
 #include "tests/unit/server/snapshot_fixture.h"
@@ -187,13 +187,10 @@ void recovery_destroy(struct recovery_fixture *fixture)
 
 int recovery_run(struct recovery_fixture *fixture, bool confirm)
 {
-    FILE *stderr_text = temp_file_open();
     FILE *out = fmemopen(fixture->report, sizeof(fixture->report), "w");
-    const int saved_stderr = dup(STDERR_FILENO);
 
-    assert_non_null(stderr_text);
     assert_non_null(out);
-    assert_true(dup2(fileno(stderr_text), STDERR_FILENO) >= 0);
+    log_capture_start();
     fixture->options.force_new_cluster = true;
     fixture->options.confirm_data_loss = confirm;
     const struct file_ops *ops = fault_files_ops(fixture->disk);
@@ -202,15 +199,10 @@ int recovery_run(struct recovery_fixture *fixture, bool confirm)
             ? restore_cluster(&fixture->options, ops, out)
             : force_new_cluster_with_ops(&fixture->options, ops, out);
 
-    assert_true(dup2(saved_stderr, STDERR_FILENO) >= 0);
-    (void)close(saved_stderr);
+    snprintf(fixture->stderr_text, sizeof(fixture->stderr_text), "%s",
+             log_capture_stop());
     fputc('\0', out);
     assert_int_equal(fclose(out), 0);
-    rewind(stderr_text);
-    fixture->stderr_text[fread(fixture->stderr_text, 1,
-                               sizeof(fixture->stderr_text) - 1, stderr_text)] =
-        '\0';
-    (void)fclose(stderr_text);
     return code;
 }
 

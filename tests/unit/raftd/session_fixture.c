@@ -21,20 +21,7 @@ static void wake(void *self)
 void session_become_leader(void)
 {
     session_fixture.term++;
-    struct raft_message vote = {
-        .type = RAFT_REQUEST_VOTE_RESULT,
-        .from = OTHER,
-        .to = 1,
-        .term = session_fixture.term,
-        .request_vote_result = {.asked_term = session_fixture.term,
-                                .vote_granted = true}};
-
-    assert_int_equal(raft_node_tick(session_fixture.node_fixture.node, 20),
-                     RAFT_OK);
-    assert_int_equal(node_fixture_persist(&session_fixture.node_fixture),
-                     RAFT_OK);
-    assert_int_equal(
-        raft_node_receive(session_fixture.node_fixture.node, &vote), RAFT_OK);
+    node_fixture_win(&session_fixture.node_fixture, session_fixture.term);
 }
 
 int session_set_up(void **state)

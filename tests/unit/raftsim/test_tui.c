@@ -123,29 +123,25 @@ TEST(screen_shows_the_most_important_raft_rule_of_each_event_in_full)
     globfree(&files);
 }
 
-TEST(scenario_commentary_is_shown_above_the_raft_rules)
+TUI_TEST(scenario_commentary_is_shown_above_the_raft_rules, tui)
 {
-    struct tui_fixture tui;
-
-    tui_open_file(&tui, "tests/scenarios/fig8.raft");
-    tui.rows = 40;
-    tui.columns = 120;
-    tui_press(&tui, "g20\r");
-    tui_assert_shows(&tui, "\n say          Still 0: entry 2 is");
-    tui_assert_shows(&tui, "\n why S1 CM_1 ");
-    assert_true(strstr(tui.shown, "\n say ") < strstr(tui.shown, "\n why "));
-    tui_close(&tui);
+    tui_open_file(tui, "tests/scenarios/fig8.raft");
+    tui->rows = 40;
+    tui->columns = 120;
+    tui_press(tui, "g20\r");
+    tui_assert_shows(tui, "\n say          Still 0: entry 2 is");
+    tui_assert_shows(tui, "\n why S1 CM_1 ");
+    assert_true(strstr(tui->shown, "\n say ") < strstr(tui->shown, "\n why "));
 }
 
 /* The logs in Figure 7 of the paper need seven colours. */
-TEST(entries_from_seven_terms_have_seven_different_colours)
+TUI_TEST(entries_from_seven_terms_have_seven_different_colours, tui)
 {
     uint8_t styles[8] = {0};
-    struct tui_fixture tui;
     struct canvas canvas;
 
-    tui_open_text(&tui, "servers 1\ngiven S1 log=1,2,3,4,5,6,7\ntick\n");
-    controller_draw(&tui.controller, 24, 80, &canvas);
+    tui_open_text(tui, "servers 1\ngiven S1 log=1,2,3,4,5,6,7\ntick\n");
+    controller_draw(&tui->controller, 24, 80, &canvas);
     for (size_t column = 0; column + 1 < canvas.columns; column++) {
         const struct canvas_cell *cell = &canvas_row(&canvas, 3)[column];
 
@@ -160,46 +156,39 @@ TEST(entries_from_seven_terms_have_seven_different_colours)
             assert_int_not_equal(styles[i], styles[k]);
         }
     }
-    tui_close(&tui);
 }
 
 /* ---- Failures ------------------------------------------------------------ */
 
-TEST(failed_scenario_assertion_is_shown_until_the_user_steps_back)
+TUI_TEST(failed_scenario_assertion_is_shown_until_the_user_steps_back, tui)
 {
-    struct tui_fixture tui;
-
-    tui_open_text(&tui, "servers 1\ntick\nexpect S1.role=leader\nsay not told\n"
-                        "tick\n");
-    tui_press_key(&tui, 'n');
-    assert_int_equal(tui.controller.worst_result, PLAYER_OK);
+    tui_open_text(tui, "servers 1\ntick\nexpect S1.role=leader\nsay not told\n"
+                       "tick\n");
+    tui_press_key(tui, 'n');
+    assert_int_equal(tui->controller.worst_result, PLAYER_OK);
     /* The first "n" plays the failing `expect` line. The second has no effect,
      * because the UI stops at a failure. */
-    tui_press(&tui, "nn");
-    tui_assert_shows(&tui, " event 2/3  expectation FAILED");
-    tui_assert_shows(&tui, " FAILED       test.raft:3: ");
-    tui_assert_shows(&tui, "the scenario stops here: test.raft:3: ");
-    tui_assert_lacks(&tui, "holds");
-    tui_assert_lacks(&tui, "not told");
-    tui_press(&tui, "b");
-    tui_assert_shows(&tui, "invariants: ok\n");
-    tui_assert_lacks(&tui, "FAILED");
+    tui_press(tui, "nn");
+    tui_assert_shows(tui, " event 2/3  expectation FAILED");
+    tui_assert_shows(tui, " FAILED       test.raft:3: ");
+    tui_assert_shows(tui, "the scenario stops here: test.raft:3: ");
+    tui_assert_lacks(tui, "holds");
+    tui_assert_lacks(tui, "not told");
+    tui_press(tui, "b");
+    tui_assert_shows(tui, "invariants: ok\n");
+    tui_assert_lacks(tui, "FAILED");
     /* The failure is no longer on the screen, but it still determines the exit
      * code. */
-    assert_int_equal(tui.controller.worst_result, PLAYER_FAILED);
-    tui_press(&tui, "g3\r");
-    tui_assert_shows(&tui, " FAILED       test.raft:3: ");
-    tui_close(&tui);
+    assert_int_equal(tui->controller.worst_result, PLAYER_FAILED);
+    tui_press(tui, "g3\r");
+    tui_assert_shows(tui, " FAILED       test.raft:3: ");
 }
 
-TEST(invalid_event_is_shown_with_its_line_number)
+TUI_TEST(invalid_event_is_shown_with_its_line_number, tui)
 {
-    struct tui_fixture tui;
-
-    tui_open_text(&tui, "servers 1\ntick\nput S1 x=1\nrestart S1\n");
-    tui_press(&tui, "g9\rg3\r");
-    tui_assert_shows(&tui, "scenario INVALID");
-    tui_assert_shows(&tui, " INVALID      test.raft:4: ");
-    assert_int_equal(tui.controller.worst_result, PLAYER_INVALID);
-    tui_close(&tui);
+    tui_open_text(tui, "servers 1\ntick\nput S1 x=1\nrestart S1\n");
+    tui_press(tui, "g9\rg3\r");
+    tui_assert_shows(tui, "scenario INVALID");
+    tui_assert_shows(tui, " INVALID      test.raft:4: ");
+    assert_int_equal(tui->controller.worst_result, PLAYER_INVALID);
 }

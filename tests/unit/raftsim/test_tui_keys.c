@@ -81,41 +81,37 @@ TEST(lone_escape_byte_is_the_escape_key_if_no_more_input_follows)
 
 /* ---- Handling keys ------------------------------------------------------- */
 
-TEST(closing_an_overlay_such_as_the_help_restores_the_previous_screen)
+TUI_TEST(closing_an_overlay_such_as_the_help_restores_the_previous_screen, tui)
 {
-    struct tui_fixture tui;
     char *before;
 
-    tui_open_text(&tui, scenario_text);
-    tui_press(&tui, "nnn");
-    before = strdup(tui.shown);
-    tui_press(&tui, "h");
-    tui_assert_shows(&tui, " Keys\n");
-    tui_press(&tui, "h");
-    assert_string_equal(tui.shown, before);
-    tui_press(&tui, "?w");
-    tui_assert_shows(&tui, "raft_");
-    tui_press_key(&tui, KEY_ESCAPE);
-    assert_string_equal(tui.shown, before);
-    tui_press(&tui, "mm");
-    assert_string_equal(tui.shown, before);
-    assert_false(tui.controller.done);
-    tui_press(&tui, "q");
-    assert_true(tui.controller.done);
+    tui_open_text(tui, scenario_text);
+    tui_press(tui, "nnn");
+    before = strdup(tui->shown);
+    tui_press(tui, "h");
+    tui_assert_shows(tui, " Keys\n");
+    tui_press(tui, "h");
+    assert_string_equal(tui->shown, before);
+    tui_press(tui, "?w");
+    tui_assert_shows(tui, "raft_");
+    tui_press_key(tui, KEY_ESCAPE);
+    assert_string_equal(tui->shown, before);
+    tui_press(tui, "mm");
+    assert_string_equal(tui->shown, before);
+    assert_false(tui->controller.done);
+    tui_press(tui, "q");
+    assert_true(tui->controller.done);
     free(before);
-    tui_close(&tui);
 }
 
-TEST(overlong_prompt_input_is_rejected)
+TUI_TEST(overlong_prompt_input_is_rejected, tui)
 {
-    struct tui_fixture tui;
     char word[CONTROLLER_MAX_INPUT + 1] = "";
 
-    tui_open_text(&tui, scenario_text);
+    tui_open_text(tui, scenario_text);
     memset(word, 'x', CONTROLLER_MAX_INPUT);
-    tui_press(&tui, "/");
-    tui_press(&tui, word);
-    tui_press(&tui, "\r");
-    tui_assert_shows(&tui, "\n the input is too long; ");
-    tui_close(&tui);
+    tui_press(tui, "/");
+    tui_press(tui, word);
+    tui_press(tui, "\r");
+    tui_assert_shows(tui, "\n the input is too long; ");
 }

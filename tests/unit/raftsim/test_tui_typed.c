@@ -80,18 +80,15 @@ TEST(typed_command_replaces_the_rest_of_the_scenario)
 
 /* The failed `expect` line is removed from the scenario, so it no longer
  * affects the exit code. */
-TEST(typed_command_replaces_a_failed_assertion_in_the_scenario)
+TUI_TEST(typed_command_replaces_a_failed_assertion_in_the_scenario, tui)
 {
-    struct tui_fixture tui;
-
-    tui_open_text(&tui, "servers 1\ntick\nexpect S1.term=7\n");
-    tui_press(&tui, "nn");
-    tui_assert_shows(&tui, "expectation FAILED");
-    assert_int_equal(tui.controller.worst_result, PLAYER_FAILED);
-    tui_press(&tui, ":tick\r");
-    tui_assert_shows(&tui, " event 2/2 ");
-    assert_int_equal(tui.controller.worst_result, PLAYER_OK);
-    tui_close(&tui);
+    tui_open_text(tui, "servers 1\ntick\nexpect S1.term=7\n");
+    tui_press(tui, "nn");
+    tui_assert_shows(tui, "expectation FAILED");
+    assert_int_equal(tui->controller.worst_result, PLAYER_FAILED);
+    tui_press(tui, ":tick\r");
+    tui_assert_shows(tui, " event 2/2 ");
+    assert_int_equal(tui->controller.worst_result, PLAYER_OK);
 }
 
 TEST(quitting_with_unsaved_changes_requires_confirmation)

@@ -27,6 +27,9 @@ void tui_open_text(struct tui_fixture *tui, const char *text);
 void tui_open_traces(struct tui_fixture *tui, char *const directories[],
                      size_t count);
 void tui_close(struct tui_fixture *tui);
+/* Defines a test that opens its fixture, but need not close it. */
+#define TUI_TEST(name, tui) \
+    TEST_OWNING(name, struct tui_fixture, tui, tui_close)
 
 /* Draws the screen, and asserts that it has the window's size and contains no
  * control characters. Returns tui->shown. */

@@ -26,9 +26,6 @@ static void receive_reply(struct node_fixture *node_fixture,
 /* Makes server 1 of three the leader, with its only entry committed. */
 static void given_commit(struct node_fixture *node_fixture)
 {
-    struct raft_message vote = {
-        .type = RAFT_REQUEST_VOTE_RESULT,
-        .request_vote_result = {.asked_term = 1, .vote_granted = true}};
     struct raft_message success = {
         .type = RAFT_APPEND_ENTRIES_RESULT,
         .append_entries_result = {.success = true, .match_index = 1}};
@@ -37,9 +34,7 @@ static void given_commit(struct node_fixture *node_fixture)
 
     node_fixture_create(node_fixture, &raft_options_paper);
     node_fixture_start(node_fixture, 3);
-    assert_int_equal(raft_node_tick(node_fixture->node, 20), RAFT_OK);
-    assert_int_equal(node_fixture_persist(node_fixture), RAFT_OK);
-    receive_reply(node_fixture, &vote);
+    node_fixture_win(node_fixture, 1);
     assert_int_equal(node_fixture_propose(node_fixture, 1, &index, &term),
                      RAFT_OK);
     assert_int_equal(node_fixture_persist(node_fixture), RAFT_OK);
@@ -48,39 +43,33 @@ static void given_commit(struct node_fixture *node_fixture)
     node_fixture->call_log[0] = '\0';
 }
 
-TEST(idle_leader_broadcasts_a_new_commit_index_once)
+NODE_TEST(idle_leader_broadcasts_a_new_commit_index_once, f)
 {
-    struct node_fixture node_fixture;
-
-    given_commit(&node_fixture);
+    given_commit(f);
     reads_broadcast_commit(&server);
     /* The leader first waits 1 ms, in case another write follows. */
-    node_fixture_expect_calls(&node_fixture, "");
+    node_fixture_expect_calls(f, "");
     server.reads.idle_since_ns -= 1000000;
     reads_broadcast_commit(&server);
-    node_fixture_expect_calls(&node_fixture, "send:3 send:3 ");
+    node_fixture_expect_calls(f, "send:3 send:3 ");
     reads_broadcast_commit(&server);
     /* No second broadcast is scheduled. */
     t_u64_eq(server.reads.idle_since_ns, 0);
-    node_fixture_destroy(&node_fixture);
 }
 
-TEST(leader_sends_no_separate_commit_index_while_a_write_is_in_flight)
+NODE_TEST(leader_sends_no_separate_commit_index_while_a_write_is_in_flight, f)
 {
-    struct node_fixture node_fixture;
     raft_index index;
     raft_term term;
 
-    given_commit(&node_fixture);
+    given_commit(f);
     reads_broadcast_commit(&server);
     server.reads.idle_since_ns -= 1000000;
-    assert_int_equal(node_fixture_propose(&node_fixture, 1, &index, &term),
-                     RAFT_OK);
-    node_fixture.call_log[0] = '\0';
+    assert_int_equal(node_fixture_propose(f, 1, &index, &term), RAFT_OK);
+    f->call_log[0] = '\0';
     reads_broadcast_commit(&server);
-    node_fixture_expect_calls(&node_fixture, "");
+    node_fixture_expect_calls(f, "");
     t_u64_eq(server.reads.idle_since_ns, 0);
-    node_fixture_destroy(&node_fixture);
 }
 
 /* ---- Batching reads into heartbeat rounds -------------------------------- */
@@ -134,29 +123,27 @@ static void wake_nobody(void *self)
     (void)self;
 }
 
-TEST(reads_arriving_during_a_heartbeat_round_share_the_next_round)
+NODE_TEST(reads_arriving_during_a_heartbeat_round_share_the_next_round, f)
 {
     struct reader readers[3];
-    struct node_fixture node_fixture;
 
-    given_commit(&node_fixture);
+    given_commit(f);
     server.request_queue = request_queue_create(wake_nobody, NULL, 10);
     start_read(&readers[0], 1);
     reads_start(&server, true);
-    node_fixture_expect_calls(&node_fixture, "send:3 send:3 ");
+    node_fixture_expect_calls(f, "send:3 send:3 ");
     server.reads.batcher.until_ns = UINT64_MAX; /* never time out */
     start_read(&readers[1], 1);
     start_read(&readers[2], 2);
     reads_start(&server, true);
-    node_fixture_expect_calls(&node_fixture, "");
+    node_fixture_expect_calls(f, "");
     confirm_round();
     assert_read_done(&readers[0]);
-    node_fixture_expect_calls(&node_fixture, "send:3 send:3 ");
+    node_fixture_expect_calls(f, "send:3 send:3 ");
     confirm_round();
     assert_read_done(&readers[1]);
     assert_read_done(&readers[2]);
     request_queue_destroy(server.request_queue);
-    node_fixture_destroy(&node_fixture);
 }
 
 /* The clients of a large batch are likely to read again soon, so it pays to

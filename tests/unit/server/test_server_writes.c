@@ -50,13 +50,6 @@ static void *write_one(void *context)
 /* Makes server 1 of three the leader of term 1. */
 static int set_up_leader(void **state)
 {
-    const struct raft_message vote = {
-        .type = RAFT_REQUEST_VOTE_RESULT,
-        .from = OTHER,
-        .to = 1,
-        .term = 1,
-        .request_vote_result = {.asked_term = 1, .vote_granted = true}};
-
     assert_int_equal(temp_dir_create(state), 0);
     options.election_ms_max = NEVER_MS;
     node_fixture_create(&node_fixture, &raft_options_paper);
@@ -69,9 +62,7 @@ static int set_up_leader(void **state)
         .storage = temp_dir_open(((struct temp_dir *)*state)->path),
         .request_queue = request_queue_create(wake, NULL, 9)};
     assert_true(server.request_queue != NULL);
-    assert_int_equal(raft_node_tick(node_fixture.node, 20), RAFT_OK);
-    assert_int_equal(node_fixture_persist(&node_fixture), RAFT_OK);
-    assert_int_equal(raft_node_receive(node_fixture.node, &vote), RAFT_OK);
+    node_fixture_win(&node_fixture, 1);
     return 0;
 }
 

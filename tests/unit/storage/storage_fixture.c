@@ -304,10 +304,7 @@ void storage_fixture_assert_corrupt(struct storage_fixture *fixture,
     assert_false(storage_fixture_open(fixture));
     assert_int_equal(fixture->error.problem, STORAGE_ECORRUPT);
     (void)snprintf(place, sizeof(place), "d/%s at offset %zu:", name, offset);
-    if (strstr(fixture->error.text, place) == NULL) {
-        print_error("\"%s\" does not name %s\n", fixture->error.text, place);
-        fail();
-    }
+    assert_contains(fixture->error.text, place);
 }
 
 void storage_fixture_batch(struct storage_fixture *fixture, size_t count,
