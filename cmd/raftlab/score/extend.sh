@@ -54,7 +54,8 @@ fi
 : >"$notes"
 for section in 6 7 8; do
     echo "Section $section: ${titles[section]}"
-    run_tests "test_paper_section$section" '' 1
+    # One test of section 8 fills the log, which takes correct code half a second.
+    run_tests "test_paper_section$section" '' $((section == 8 ? 5 : 1))
     run_tests test_paper_random "section$section" $((30 + ${PAPER_SEEDS:-0} / 4))
     printf 'Section %d passes.\n\n' "$section"
 done
