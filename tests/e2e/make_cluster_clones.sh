@@ -62,6 +62,15 @@ rm "$work/renamed/build/cluster"/{node1.pid,shape}
 HTTP_BASE='' expect "0:*kill $server)?0 nodes stopped*" renamed down
 expect "1:cluster: port $HTTP_BASE of node1 is in use*your own*kill $server).*" renamed up
 is_up 1 || fail "a server without a pid file was stopped"
+
+# It also names the manual's node4, which is started by hand and with long options.
+http[2]=$host:$((port + 3))
+(cd "$work/renamed" && exec "$RAFTD" --id node4 --haddr "${http[2]}" \
+    --raddr "$host:$((port + 4))" --datadir build/cluster/node4 2>/dev/null) &
+pid[2]=$!
+wait_until 10 is_up 2 || fail "node4 does not start"
+expect "0:*kill* ${pid[2]}*" renamed down
+kill_node 2
 kill_server
 
 # ---- status sends the admin token only to a server that runs on the node's data ---
