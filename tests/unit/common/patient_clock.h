@@ -2,7 +2,8 @@
  *
  * patient_clock.h - a clock that stands still while the machine is too busy to
  * run the process, so that the product's short timeouts do not expire in tests
- * of something else. It needs a thread, so it does not work after fork(). */
+ * of something else. It needs a thread, so it does not work after fork().
+ * Tests that poll their own peers use the simpler clock in net_fixture.h. */
 #ifndef TESTS_UNIT_COMMON_PATIENT_CLOCK_H
 #define TESTS_UNIT_COMMON_PATIENT_CLOCK_H
 

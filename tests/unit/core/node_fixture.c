@@ -13,6 +13,8 @@
 #include "tests/unit/common/rule_coverage.h"
 #include "tests/unit/core/node_fixture.h"
 
+enum { MAX_TIMEOUT = 20 }; /* for an election, in ticks */
+
 /* Appends formatted text to the fixture's call log. */
 __attribute__((format(printf, 2, 3))) static void
 log_call(struct node_fixture *node_fixture, const char *format, ...)
@@ -125,7 +127,7 @@ void node_fixture_create_observed(struct node_fixture *node_fixture,
     const struct raft_settings settings = {.id = 1,
                                            .random_seed = 1,
                                            .election_ticks_min = 10,
-                                           .election_ticks_max = 20,
+                                           .election_ticks_max = MAX_TIMEOUT,
                                            .heartbeat_ticks = 3,
                                            .options = *options};
     const struct raft_node_parts parts = {
@@ -167,7 +169,7 @@ void node_fixture_win(struct node_fixture *node_fixture, raft_term term)
         .term = term,
         .request_vote_result = {.vote_granted = true, .asked_term = term}};
 
-    assert_int_equal(raft_node_tick(node_fixture->node, 20), RAFT_OK);
+    assert_int_equal(raft_node_tick(node_fixture->node, MAX_TIMEOUT), RAFT_OK);
     assert_int_equal(node_fixture_persist(node_fixture), RAFT_OK);
     assert_int_equal(raft_node_receive(node_fixture->node, &vote), RAFT_OK);
 }
@@ -194,7 +196,7 @@ void node_fixture_lead_alone(struct node_fixture *node_fixture,
 {
     node_fixture_create(node_fixture, options);
     node_fixture_start(node_fixture, 1);
-    assert_int_equal(raft_node_tick(node_fixture->node, 20), RAFT_OK);
+    assert_int_equal(raft_node_tick(node_fixture->node, MAX_TIMEOUT), RAFT_OK);
     assert_int_equal(node_fixture_persist(node_fixture), RAFT_OK);
     node_fixture->call_log[0] = '\0';
 }

@@ -4,6 +4,7 @@
  * loop. Each request must complete exactly once, whether its result, its
  * deadline or a shutdown comes first.
  */
+#include <poll.h>
 #include <pthread.h>
 #include <stdatomic.h>
 #include <stdlib.h>
@@ -220,7 +221,9 @@ TEST(request_has_unknown_outcome_if_it_times_out_after_being_dequeued)
      * address sanitizer, this also checks that the request is freed. */
     request_complete(taken, &result);
     start_write(&caller, request_queue, 3, 60000);
-    while (taken_on_wake == NULL) {
+    for (int waited_ms = 0; taken_on_wake == NULL; waited_ms++) {
+        assert_true(waited_ms < 60000);
+        poll(NULL, 0, 1);
     }
     request_complete(taken_on_wake, &result);
     join_caller(&caller);
