@@ -50,4 +50,11 @@ for makefile in Makefile cmd/raftlab/handout/lab0.mk; do
     run_make both clean
     assert_equal "$makefile: both clean: $output" "$exit_code $(cd "$tree" && echo b*)" '0 b*'
 done
+
+# The local cluster's goals also run in order, even if the first is slow.
+tree=$work/Makefile
+mkdir -p "$tree/cmd/raftd"
+echo "[ \$1 != down ] || sleep 1; echo \$1" >"$tree/cmd/raftd/cluster.sh"
+run_make cluster-down cluster-status
+assert_matches "cluster-down cluster-status" "$exit_code:$output" '0:*down?status'
 finish
