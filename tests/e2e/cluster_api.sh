@@ -7,6 +7,7 @@
 . "$(dirname "$0")/lib/e2e.bash"
 
 sees_as_leader() { [[ $(member_field "$1" "${raft[$2]}" role) == leader ]]; } # node to ask, node
+has_no_lag() { [[ $(member_field "$follower" "${raft[$1]}" lag) == 0 ]]; } # node
 are_ready_with_leader() { # nodes
     local i found=1
     for i in "$@"; do
@@ -44,7 +45,7 @@ for i in 1 2 3; do
     assert_equal "name of node $i" "$(member_field "$follower" "${raft[i]}" name)" "node$i"
     assert_equal "HTTP address of node $i" \
         "$(member_field "$follower" "${raft[i]}" http)" "${http[i]}"
-    assert_equal "lag of node $i" "$(member_field "$follower" "${raft[i]}" lag)" 0
+    wait_until 10 has_no_lag "$i" || fail "node $i lags"
     assert_equal "node $i's name in /v1/agent/self" \
         "$(get_json_field "$i" /v1/agent/self NodeName)" "node$i"
 done

@@ -32,6 +32,9 @@ assert_matches "node 2 logs why it declined" \
     "$(grep -c 'refused to join a cluster.*--peers' "${log[2]}")" "[1-9]*"
 request "http://${http[2]}/readyz"
 assert_matches "node 2 is still uninitialized" "$status:$body" "503:blank: *"
+# The next change cannot begin until the learner's removal is committed.
+request "http://${http[1]}/key" -d '{"between":"1"}'
+assert_equal "a write after the removal" "$status" 200
 
 # Now node 2 dies while the leader waits for it. The leader cannot tell that it would
 # have declined, so it must report that node 2 stopped responding.
