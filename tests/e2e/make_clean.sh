@@ -3,6 +3,7 @@
 #
 # make_clean.sh - tests `clean` together with other goals, in this tree's Makefile and in
 # lab 0's. The goals are added to step.mk, which both include, so that nothing is compiled.
+# It also tests the order of the local cluster's goals.
 # shellcheck source-path=SCRIPTDIR source=lib/e2e.bash
 . "$(dirname "$0")/lib/e2e.bash"
 
