@@ -105,6 +105,7 @@ wait_until 20 ports_are_free || fail "the servers outlive their terminal"
 # The program that docs/mini.md debugs hides none of the commit rule's variables.
 debugged=$(sed -n 's/.* --args \([^ ]*\) .*/\1/p' "$lab/docs/mini.md")
 "${lab_make[@]}" "$debugged" >/dev/null
+: >"${log[1]}" # now, because the background job may empty it only after has_said has looked
 NODES=1 DEBUGINFOD_URLS='' gdb -nx -batch -ex 'break kv_apply' -ex run -ex 'bt full' \
     --args "$lab/$debugged" 1 "$work" >"${log[1]}" 2>&1 </dev/null &
 debugger=$!
