@@ -11,19 +11,21 @@ clock_time() { sleep "$1"; }
 # Returns when a process group has used the given seconds of CPU time. Each second in
 # which the whole group sleeps counts as used, so that a hung program ends too. Time
 # spent waiting for a CPU or a disk is free, up to twenty times the limit. Without
-# /proc, this measures plain elapsed time.
+# /proc, this measures plain elapsed time. Measuring takes CPU time itself, so it begins only
+# after a fifth of the limit, when most programs have long finished.
 processor_time() { # seconds group
-    local hertz ticks=0 before awake slept=0 round=0
+    local hertz ticks=0 before awake slept=0 round=0 pause=$(($1 / 5 + 1))
     hertz=$(getconf CLK_TCK)
     while ((ticks / hertz + slept < $1 && round++ < 20 * $1)); do
-        sleep 1
+        sleep "$pause"
         before=$ticks
         # The CPU time of an exited process is included in its parent's.
         read -r ticks awake < <(cat /proc/[0-9]*/stat | awk -v group="$2" '
             { sub(/.*\) /, "") }
             $3 == group { ticks += $12 + $13 + $14 + $15; awake += $1 ~ /[RD]/ }
             END { print ticks + 0, awake + 0 }')
-        ((awake > 0 || ticks != before)) || slept=$((slept + 1))
+        ((awake > 0 || ticks != before)) || slept=$((slept + pause))
+        pause=1
     done
 }
 

@@ -20,7 +20,10 @@ if [ ! -d "$given/$kind" ]; then
         "$kind: get the full source tree, and run make lab there." >&2
     exit 1
 fi
-for header in $(tar -tf $given/headers.tar); do
+# Comparing the headers one by one is slow, so first see whether any has changed.
+suspects=$(tar -tf $given/headers.tar)
+[ "$(tar -xOf $given/headers.tar)" != "$(echo "$suspects" | xargs cat 2>&1)" ] || suspects=''
+for header in $suspects; do
     tar -xOf $given/headers.tar "$header" | diff -b - "$header" >/dev/null 2>&1 || {
         echo "error: $header was changed, but grading and the precompiled functions" \
             "need the original. To restore it:" \
