@@ -272,9 +272,9 @@ void fault_files_flip(struct fault_files *f, const char *name, size_t offset,
 void fault_files_get(struct fault_files *f, const char *name, uint8_t *bytes,
                      size_t count)
 {
-    for (size_t at = 0; at < count; at++) {
-        bytes[at] = fault_files_byte(f, name, at);
-    }
+    (void)pthread_mutex_lock(&f->mutex);
+    memcpy(bytes, inode_named(f, name)->now, count);
+    (void)pthread_mutex_unlock(&f->mutex);
 }
 
 void fault_files_set(struct fault_files *f, const char *name,

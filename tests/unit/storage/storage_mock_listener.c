@@ -72,6 +72,12 @@ void mock_listener_start(struct storage_fixture *fixture)
         storage_start_writer(fixture->storage, &listener, &fixture->error), 0);
 }
 
+void mock_listener_start_round(struct storage_fixture *fixture, uint64_t round)
+{
+    fault_files_set_free_space(fixture->disk, round == 1 ? INT64_MAX : 8 << 20);
+    mock_listener_start(fixture);
+}
+
 void mock_listener_flush(struct storage_fixture *fixture)
 {
     storage_flush(fixture->storage);

@@ -180,14 +180,15 @@ DISK_TEST(file_that_reserves_disk_space_is_rewritten_if_it_holds_only_zeros,
     const int64_t size = fault_files_size(fixture->disk, "reserve");
 
     assert_true(size >= (int64_t)(4 * MIB));
+    uint8_t *bytes = malloc((size_t)size);
+
+    assert_non_null(bytes);
+    fault_files_get(fixture->disk, "reserve", bytes, (size_t)size);
     /* Repeated bytes and repeated 8 KiB blocks would both compress. */
     for (size_t at = 8192; at < (size_t)size; at++) {
-        const uint8_t byte = fault_files_byte(fixture->disk, "reserve", at);
-
-        repeats +=
-            byte == fault_files_byte(fixture->disk, "reserve", at - 1) ||
-            byte == fault_files_byte(fixture->disk, "reserve", at - 8192);
+        repeats += bytes[at] == bytes[at - 1] || bytes[at] == bytes[at - 8192];
     }
+    free(bytes);
     /* In random data, each of the two comparisons matches one byte in 256.
      * Allow twice that total. */
     assert_true(repeats < (size_t)size / 64);
