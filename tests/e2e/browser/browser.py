@@ -19,6 +19,9 @@ FLAGS = ['--headless=new', '--disable-gpu', '--disable-quic', '--no-first-run',
          '--disable-background-networking', '--disable-component-update',
          '--disable-sync', '--window-size=1280,800',
          '--force-prefers-reduced-motion']  # the simulation then starts paused
+# The same engine without a browser's user interface, which needs much less CPU time. It is used if
+# installed, except for the tests with LAB=1, so that the whole browser is tested too.
+HEADLESS_SHELL = '/usr/lib/chromium/chromium-headless-shell'
 # Imitates Chrome 103 to 114, which cannot compile or instantiate a WebAssembly module of more than
 # 4 KB synchronously.
 OLD_CHROME_LIMITS = """['Module', 'Instance'].forEach((name) => {
@@ -37,15 +40,17 @@ def wait_for(what, check, seconds=30):
     end = time.monotonic() + seconds
     while not (result := check()):
         assert time.monotonic() < end, f'timed out waiting for {what}'
-        time.sleep(0.01)
+        time.sleep(0.05)
     return result
 
 
 class Browser:
     def __init__(self):
-        flags = FLAGS + ['--user-data-dir=' + os.path.abspath(WORK + '/profile')]
+        options = {'args': FLAGS, 'prefs': {'download.default_directory': os.path.abspath(WORK)}}
         if os.geteuid() == 0:
-            flags.append('--no-sandbox')  # Chromium's sandbox does not work as root
+            options['args'] = FLAGS + ['--no-sandbox']  # Chromium's sandbox does not work as root
+        if os.path.exists(HEADLESS_SHELL) and not os.environ.get('LAB'):
+            options['binary'] = HEADLESS_SHELL
         self.driver = subprocess.Popen(
             ['chromedriver', '--port=0'], stdout=subprocess.PIPE, text=True)
         self.pid = None
@@ -56,8 +61,7 @@ class Browser:
         self.http = http.client.HTTPConnection('127.0.0.1', port, timeout=60)
         self.session = ''
         created = self.ask('POST', '', capabilities={'alwaysMatch': {
-            'goog:chromeOptions': {'args': flags, 'prefs': {
-                'download.default_directory': os.path.abspath(WORK)}},
+            'goog:chromeOptions': options,
             'goog:loggingPrefs': {'browser': 'ALL', 'performance': 'ALL'}}})
         self.session = '/' + created['sessionId']
         self.pid = created['capabilities']['goog:processID']
