@@ -22,7 +22,9 @@ if [ ! -d "$given/$kind" ]; then
 fi
 # Comparing the headers one by one is slow, so first see whether any has changed.
 suspects=$(tar -tf $given/headers.tar)
-[ "$(tar -xOf $given/headers.tar)" != "$(echo "$suspects" | xargs cat 2>&1)" ] || suspects=''
+if [ "$(tar -xOf $given/headers.tar)" = "$(echo "$suspects" | xargs cat 2>&1)" ]; then
+    suspects=''
+fi
 for header in $suspects; do
     tar -xOf $given/headers.tar "$header" | diff -b - "$header" >/dev/null 2>&1 || {
         echo "error: $header was changed, but grading and the precompiled functions" \

@@ -40,7 +40,7 @@ def wait_for(what, check, seconds=30):
     end = time.monotonic() + seconds
     while not (result := check()):
         assert time.monotonic() < end, f'timed out waiting for {what}'
-        time.sleep(0.05)
+        time.sleep(0.01)
     return result
 
 

@@ -74,7 +74,7 @@ void mock_listener_start(struct storage_fixture *fixture)
 
 void mock_listener_start_round(struct storage_fixture *fixture, uint64_t round)
 {
-    fault_files_set_free_space(fixture->disk, round == 1 ? INT64_MAX : 8 << 20);
+    fault_files_set_free_space(fixture->disk, round == 1 ? INT64_MAX : -1);
     mock_listener_start(fixture);
 }
 

@@ -32,7 +32,7 @@ enum { MOCK_LISTENER_INITIAL_SYNCS = 1000 };
 /* Opens and loads the fixture's storage, and starts its writer thread. */
 void mock_listener_start(struct storage_fixture *fixture);
 /* The same, for a test with many rounds. Writing the file "reserve" is slow, so
- * the disk has room for it only in round 1. */
+ * the disk reports room for it only in round 1. */
 void mock_listener_start_round(struct storage_fixture *fixture, uint64_t round);
 /* Prepares the listener for a writer thread that the test starts itself. */
 void mock_listener_reset(void);
