@@ -21,7 +21,7 @@ if [ ! -d "$given/$kind" ]; then
     exit 1
 fi
 # Comparing the headers one by one is slow, so first see whether any has changed.
-suspects=$(tar -tf $given/headers.tar)
+suspects=$(tar -tf $given/headers.tar) || true # a lab builds without this archive too
 if [ "$(tar -xOf $given/headers.tar)" = "$(echo "$suspects" | xargs cat 2>&1)" ]; then
     suspects=''
 fi
