@@ -19,7 +19,7 @@ FLAGS = ['--headless=new', '--disable-gpu', '--disable-quic', '--no-first-run',
          '--disable-background-networking', '--disable-component-update',
          '--disable-sync', '--window-size=1280,800',
          '--force-prefers-reduced-motion']  # the simulation then starts paused
-# The same engine without a browser's user interface, which needs much less CPU time. It is used if
+# Chromium without its user interface needs much less CPU time. This program is used if it is
 # installed, except for the tests with LAB=1, so that the whole browser is tested too.
 HEADLESS_SHELL = '/usr/lib/chromium/chromium-headless-shell'
 # Imitates Chrome 103 to 114, which cannot compile or instantiate a WebAssembly module of more than

@@ -105,12 +105,13 @@ wait_until 20 ports_are_free || fail "the servers outlive their terminal"
 # The program that docs/mini.md debugs hides none of the commit rule's variables.
 debugged=$(sed -n 's/.* --args \([^ ]*\) .*/\1/p' "$lab/docs/mini.md")
 "${lab_make[@]}" "$debugged" >/dev/null
-: >"${log[1]}" # now, because the background job may empty it only after has_said has looked
+: >"${log[1]}" # or has_said could find the previous cluster's leader
 NODES=1 DEBUGINFOD_URLS='' gdb -nx -batch -ex 'break kv_apply' -ex run -ex 'bt full' \
     --args "$lab/$debugged" 1 "$work" >"${log[1]}" 2>&1 </dev/null &
 debugger=$!
 wait_until 60 has_said 1 'becomes leader' || fail "the server does not start in gdb"
 curl -s "http://${http[1]}/key/a" >/dev/null || true
+wait_until 60 has_ended "$debugger" || fail "gdb does not reach its breakpoint"
 wait "$debugger"
 expect_said 1 'copies = 1'
 ! has_said 1 'optimized out' || fail "gdb cannot show some variables"
