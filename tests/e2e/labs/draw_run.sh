@@ -9,7 +9,7 @@
 
 sh cmd/packaging/deps.sh install grader
 number=$1 lab=$work/lab
-export CFLAGS=-Werror SUPPLIED_FLAGS='-O1 -g0' # as in labs.sh's build of the lab, which is reused
+export CFLAGS=-Werror SUPPLIED_FLAGS='-O2 -g0' # as in labs.sh's build of the lab, which is reused
 [[ ! -d ${B:=build}/grade/lab ]] || cp -Rp "$B/grade/lab" "$lab"
 sh cmd/raftlab/lab.sh "$number" "$lab" >/dev/null
 cp "$lab/lab.txt" "$work/lab.txt"
