@@ -14,35 +14,33 @@ directory=$1
 root=$directory.part
 shift
 
+install_suite() { # option... suite
+    unshare --mount mmdebstrap --variant=minbase --dpkgopt=force-unsafe-io "$@" \
+        "$root" http://deb.debian.org/debian
+}
+
+# Without the hook, merging /usr would install Perl's modules, which a bare system lacks.
 install_debian_12() {
-    unshare --mount debootstrap --variant=minbase --include=systemd bookworm "$root" &&
+    install_suite --hook-dir=/usr/share/mmdebstrap/hooks/merged-usr --include=systemd bookworm &&
         chroot "$root" apt-get update &&
         chroot "$root" apt-get install -y -d libcivetweb1 libcjson1 libssl3
 }
 
-install_suite() { # suite package...
-    suite=$1
-    shift
-    unshare --mount debootstrap --variant=minbase "$suite" "$root" &&
-        chroot "$root" apt-get update &&
-        DEBIAN_FRONTEND=noninteractive \
-            chroot "$root" apt-get install -y --no-install-recommends "$@"
-}
-
 sh cmd/packaging/deps.sh install debian
-echo "debian: debootstrap, a minute or two"
+echo "debian: installing a minimal system, about a minute"
 rm -rf "$root"
-mkdir -p "$root/etc/dpkg/dpkg.cfg.d"
-echo force-unsafe-io >"$root/etc/dpkg/dpkg.cfg.d/quick"
+mkdir -p "$root"
 if [ $# -eq 0 ]; then
     install_debian_12
 else
-    install_suite "$@"
+    suite=$1
+    shift
+    install_suite --include="$*" "$suite"
 fi >"$directory.log" 2>&1 || {
     tail "$directory.log"
     exit 1
 }
-# Every real machine has a hosts file, but debootstrap writes none.
+# Every real machine has a hosts file, but mmdebstrap writes none.
 printf '127.0.0.1\tlocalhost\n127.0.1.1\tdebian\n\n%s\n' \
     '::1 localhost ip6-localhost ip6-loopback' >"$root/etc/hosts"
 mv "$root" "$directory"

@@ -26,7 +26,7 @@ unpack_cmocka_2() { # chroot
     [[ ! -d $1/opt/cmocka2 ]] || return 0
     mkdir -p "$apt/lists/partial"
     sed -e 's/ trixie / forky /' \
-        -e 's,^deb ,&[signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] ,' \
+        -e 's,^deb http,deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] http,' \
         "$1/etc/apt/sources.list" >"$apt/sources.list"
     apt-get "${options[@]}" update
     (cd "$apt" && apt-get "${options[@]}" download libcmocka0 libcmocka-dev)
