@@ -77,4 +77,10 @@ long counter_peek(struct replica *replica);
 struct replica_event counter_await(struct replica *replica,
                                    enum replica_event_type type);
 
+/* Waits until `replica` knows a leader whose address is not `not_leader`, and
+ * exactly `connected` members are connected. Returns the leader's index in
+ * cluster->members. */
+size_t counter_await_cluster(struct replica *replica, const char *not_leader,
+                             size_t connected, struct replica_cluster *cluster);
+
 #endif

@@ -3,6 +3,7 @@
  * test_replica_followers.c - tests the calls of replica.h that are made on a
  * follower.
  */
+#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -73,6 +74,7 @@ COUNTER_TEST(a_follower_removes_itself)
 COUNTER_TEST(error_for_a_rejected_removal_does_not_mention_a_force_option)
 {
     char why[REPLICA_WHY_BYTES] = "";
+    struct replica_cluster cluster;
 
     for (int i = 0; i < 3; i++) {
         struct replica_settings settings =
@@ -87,12 +89,17 @@ COUNTER_TEST(error_for_a_rejected_removal_does_not_mention_a_force_option)
         i += replica_write(counters.servers[i], "", 0, NULL) == REPLICA_DONE;
     }
     counter_close(2);
+    for (int i = 0; i < 2; i++) { /* until both have noticed that */
+        (void)counter_await_cluster(counters.servers[i], counters.addresses[2],
+                                    2, &cluster);
+    }
     /* Removing the leader would leave two members, of which only one is
      * running. The cluster must reject that. */
     for (int tries = 0; strstr(why, "nothing was changed") == NULL; tries++) {
         const int leader = counter_leader();
 
         assert_true(tries < 100);
+        (void)poll(NULL, 0, 10 * tries);
         assert_int_not_equal(replica_remove(counters.servers[1 - leader],
                                             counters.addresses[leader], why),
                              REPLICA_DONE);
