@@ -89,7 +89,8 @@ COUNTER_TEST(error_for_a_rejected_removal_does_not_mention_a_force_option)
         i += replica_write(counters.servers[i], "", 0, NULL) == REPLICA_DONE;
     }
     counter_close(2);
-    for (int i = 0; i < 2; i++) { /* until both have noticed that */
+    /* Wait until the other two have noticed that server 2 is gone. */
+    for (int i = 0; i < 2; i++) {
         (void)counter_await_cluster(counters.servers[i], counters.addresses[2],
                                     2, &cluster);
     }
