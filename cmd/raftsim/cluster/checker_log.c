@@ -198,7 +198,7 @@ static void see_first_commit(struct checker *checker, size_t server_index,
 {
     const struct checked_server *server = &checker->servers[server_index];
     const struct raft_entry *entry = raft_entry_at(core, index);
-    const struct raft_config *config = &server->config;
+    const struct raft_config *config = &checker->configs[server_index];
 
     checker->committed =
         sim_grow(checker->committed, checker->committed_count,
