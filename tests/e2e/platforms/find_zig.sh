@@ -15,7 +15,7 @@ case ${zig:+$("$zig" version)} in
     }
     echo "portable: installing zig with micromamba"
     micromamba create -q -y -p "$directory/conda" -c conda-forge zig=0.13.0 >/dev/null
-    # `zig cc -c` starts zig a second time, as `zig clang`. This script calls that directly,
+    # `zig cc -c` starts zig a second time, as `zig clang`. This wrapper calls that directly,
     # with the target and the include paths that zig 0.13.0 prints under ZIG_VERBOSE_CC=1.
     rm -f "$directory/zig"
     cat >"$directory/zig" <<'END'
