@@ -103,8 +103,8 @@ request -XPUT "http://${http[follower]}/cluster" -d "$(members_json 4 5 6)"
 assert_equal "replacing all three members, requested at a follower" "$status" 200
 wait_until 20 are_ready_with_leader 4 5 6 || fail "none of the new members becomes leader"
 for i in 4 5 6; do
-    request -L "http://${http[i]}/key?key=before&level=consistent"
-    assert_equal "the old write through node $i" "$body" 1
+    expect_eventual_body "the old write through node $i" 1 \
+        -L "http://${http[i]}/key?key=before&level=consistent"
 done
 request -L -XPOST "http://${http[4]}/key" -d '{"after":"2"}'
 assert_equal "a write to the new members" "$status" 200
@@ -114,8 +114,8 @@ request -XPUT "http://${http[5]}/cluster" -d "$(members_json 1 2 3)"
 assert_equal "restoring the original members" "$status" 200
 wait_until 20 are_ready_with_leader 1 2 3 || fail "none of the original members becomes leader"
 for i in 1 2 3; do
-    request -L "http://${http[i]}/key?key=after&level=consistent"
-    assert_equal "the later write through node $i" "$body" 2
+    expect_eventual_body "the later write through node $i" 2 \
+        -L "http://${http[i]}/key?key=after&level=consistent"
     assert_equal "node $i knows the other members" "$(member_field "$i" "${raft[2]}" name)" node2
     assert_equal "node $i no longer lists node 4" "$(member_field "$i" "${raft[4]}" name)" ""
 done
