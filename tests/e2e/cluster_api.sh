@@ -9,12 +9,13 @@
 sees_as_leader() { [[ $(member_field "$1" "${raft[$2]}" role) == leader ]]; } # node to ask, node
 has_no_lag() { [[ $(member_field "$follower" "${raft[$1]}" lag) == 0 ]]; } # node
 are_ready_with_leader() { # nodes
-    local i found=1
+    local i term=''
     for i in "$@"; do
-        is_ready "$i" || return 1
-        [[ $(stat_of "$i" state) != Leader ]] || found=0
+        [[ $(stat_of "$i" state) != Leader ]] || term=$(stat_of "$i" term)
     done
-    return $found
+    for i in "$@"; do # in an older term, a node may still follow a removed leader
+        [[ $(stat_of "$i" term) == "$term" ]] && is_ready "$i" || return 1
+    done
 }
 
 # Heartbeats are rare in this test. A follower that applied a write only at the next
@@ -103,8 +104,8 @@ request -XPUT "http://${http[follower]}/cluster" -d "$(members_json 4 5 6)"
 assert_equal "replacing all three members, requested at a follower" "$status" 200
 wait_until 20 are_ready_with_leader 4 5 6 || fail "none of the new members becomes leader"
 for i in 4 5 6; do
-    expect_eventual_body "the old write through node $i" 1 \
-        -L "http://${http[i]}/key?key=before&level=consistent"
+    request -L "http://${http[i]}/key?key=before&level=consistent"
+    assert_equal "the old write through node $i" "$body" 1
 done
 request -L -XPOST "http://${http[4]}/key" -d '{"after":"2"}'
 assert_equal "a write to the new members" "$status" 200
@@ -114,8 +115,8 @@ request -XPUT "http://${http[5]}/cluster" -d "$(members_json 1 2 3)"
 assert_equal "restoring the original members" "$status" 200
 wait_until 20 are_ready_with_leader 1 2 3 || fail "none of the original members becomes leader"
 for i in 1 2 3; do
-    expect_eventual_body "the later write through node $i" 2 \
-        -L "http://${http[i]}/key?key=after&level=consistent"
+    request -L "http://${http[i]}/key?key=after&level=consistent"
+    assert_equal "the later write through node $i" "$body" 2
     assert_equal "node $i knows the other members" "$(member_field "$i" "${raft[2]}" name)" node2
     assert_equal "node $i no longer lists node 4" "$(member_field "$i" "${raft[4]}" name)" ""
 done
