@@ -113,12 +113,14 @@ class Browser:
                  {'type': 'keyUp', 'value': key})
 
     def element(self, selector):
+        """Waits until the page has drawn an element, and returns a reference to it."""
+        self.until('document.querySelector(arguments[0]) !== null', selector)
         return self.ask('POST', '/element', using='css selector', value=selector)
 
     def click(self, selector, **kind):
-        self.run("""document.querySelector(arguments[0])?.scrollIntoView({block: 'center'})""", selector)
-        self.act('pointer', {'type': 'pointerMove', 'x': 0, 'y': 0,
-                             'origin': self.element(selector)},
+        element = self.element(selector)
+        self.run("""document.querySelector(arguments[0]).scrollIntoView({block: 'center'})""", selector)
+        self.act('pointer', {'type': 'pointerMove', 'x': 0, 'y': 0, 'origin': element},
                  {'type': 'pointerDown', 'button': 0},
                  {'type': 'pointerUp', 'button': 0}, **kind)
 
