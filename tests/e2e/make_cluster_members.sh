@@ -39,7 +39,7 @@ assert_matches "more NODES" "$exit_code:$output" '1:*already running*add a membe
 
 removes_node1() {
     raftctl --server "${http[2]}" --yes member remove node1 >/dev/null || true
-    [[ $(member_count 2) == 1 ]]
+    has_members 2 1
 }
 wait_until 10 removes_node1 || fail "node1 cannot be removed"
 status_says() { cluster status && [[ $output == *$1* ]]; }

@@ -118,9 +118,10 @@ class Browser:
         return self.ask('POST', '/element', using='css selector', value=selector)
 
     def click(self, selector, **kind):
-        element = self.element(selector)
-        self.run("""document.querySelector(arguments[0]).scrollIntoView({block: 'center'})""", selector)
-        self.act('pointer', {'type': 'pointerMove', 'x': 0, 'y': 0, 'origin': element},
+        self.element(selector)  # only to wait, because a redraw may soon replace the element
+        self.run("""document.querySelector(arguments[0])?.scrollIntoView({block: 'center'})""", selector)
+        self.act('pointer', {'type': 'pointerMove', 'x': 0, 'y': 0,
+                             'origin': self.element(selector)},
                  {'type': 'pointerDown', 'button': 0},
                  {'type': 'pointerUp', 'button': 0}, **kind)
 
