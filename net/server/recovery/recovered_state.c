@@ -4,21 +4,6 @@
  * data directory holds. It follows the same rules as a starting server. */
 #include "net/server/recovery/recovered_state.h"
 
-/* Returns true if the log continues from the snapshot: it contains the
- * snapshot's last entry, or starts right after that entry. Otherwise a starting
- * server discards the log (as in Figure 13). */
-static bool holds_last_of(const struct raft_slice *log,
-                          const struct raft_snapshot *snapshot)
-{
-    if (log->first_index == snapshot->last_index + 1) {
-        return true;
-    }
-    return log->first_index <= snapshot->last_index &&
-           log->first_index + log->count > snapshot->last_index &&
-           log->entries[snapshot->last_index - log->first_index].term ==
-               snapshot->last_term;
-}
-
 /* Stores the log's latest configuration in recovered_state->config, whether or
  * not it is committed (section 6). Returns 0 on success. If the configuration
  * entry cannot be decoded, returns that entry's index. */
@@ -58,7 +43,7 @@ raft_index recovered_state_read(const struct raft_start *start,
     recovered_state->snapshot_term = snapshot == NULL ? 0 : snapshot->last_term;
     recovered_state->config =
         snapshot == NULL ? (struct raft_config){0} : snapshot->config;
-    if (snapshot != NULL && !holds_last_of(&log, snapshot)) {
+    if (snapshot != NULL && !storage_log_continues(&log, snapshot)) {
         log = (struct raft_slice){.first_index = snapshot->last_index + 1};
     }
     recovered_state->first_index = log.first_index;
