@@ -93,9 +93,8 @@ static void shrink(struct storage *s, struct disk *d,
     uint64_t size = 0;
 
     /* If someone has made a hard link to the file, leave their copy whole. */
-    if (d->ops->is_unlinked == NULL ||
-        !d->ops->is_unlinked(d->ops->self, file->handle) ||
-        disk_size(d, file, &size, &error) != 0 || size <= STEP_BYTES) {
+    if (!disk_is_unlinked(d, file) || disk_size(d, file, &size, &error) != 0 ||
+        size <= STEP_BYTES) {
         return;
     }
     /* A crash must not bring back a truncated segment, which would look
