@@ -173,12 +173,18 @@ void reads_broadcast_commit(struct server *server)
         reads->idle_since_ns = 0;
         reads->broadcast_index = status.commit_index;
         /* Tell the followers the new commit index now, so that they can apply
-         * the last write. A linearizable read makes the leader send heartbeats,
-         * which carry that index. So submit a dummy read, and ignore its
-         * result. */
-        server_check_step(server, raft_node_read(server->node, ++reads->last_id,
-                                                 RAFT_READ_CONSISTENT));
+         * the last write. */
+        reads_send_heartbeats(server);
     }
+}
+
+void reads_send_heartbeats(struct server *server)
+{
+    /* A linearizable read makes the leader send heartbeats. So submit a dummy
+     * read, and ignore its result. */
+    server_check_step(server,
+                      raft_node_read(server->node, ++server->reads.last_id,
+                                     RAFT_READ_CONSISTENT));
 }
 
 void reads_on_result(struct server *server,

@@ -69,6 +69,8 @@ void reads_start(struct server *server, bool accepts_requests);
  * The leader first waits for one idle millisecond, unless it is handling a
  * forwarded request. Another write would carry the index anyway. */
 void reads_broadcast_commit(struct server *server);
+/* Makes the leader send heartbeats now, without waiting for its timer. */
+void reads_send_heartbeats(struct server *server);
 
 /* Completes a group of reads once the Raft core reports whether this server was
  * still the leader. May be called from within reads_start(). */

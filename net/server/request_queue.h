@@ -105,7 +105,7 @@ struct request_result {
 enum { REQUEST_MAX_MEMBERS = 9 };
 
 /* The kind of membership change. A change fails with REQUEST_CONFLICT if the
- * leader cannot reach a majority of the resulting configuration, unless
+ * resulting configuration would have no working majority, unless
  * request_params.force is set. */
 enum request_change_kind {
     /* Replace the whole list of voters. Fails with REQUEST_CONFLICT while

@@ -5,7 +5,7 @@
  *
  * The leader takes these steps, and changes nothing if step 1 or 2 fails:
  * 1. It connects to every new server and learns its id (new_members.c).
- * 2. It checks that a majority of the new configuration is reachable.
+ * 2. It checks that a majority of the new configuration works (new_quorum.c).
  * 3. It submits the change to the Raft core.
  * 4. It sends the cluster's id to the new servers, so that they can join. */
 #include <stdarg.h>
@@ -18,13 +18,7 @@
 /* WAIT_S is how long we keep retrying when the Raft core refuses to start a
  * membership change. The core refuses, for example, while an earlier change is
  * in progress. After WAIT_S seconds, the client has timed out anyway. */
-enum {
-    WAIT_S = 10,
-    /* How long a membership change waits for a majority of the new
-     * configuration to become reachable. The wait allows for a member that is
-     * just restarting. */
-    QUORUM_WAIT_S = 3
-};
+enum { WAIT_S = 10 };
 
 /* ---- The queue ----------------------------------------------------------- */
 
@@ -168,25 +162,21 @@ void changes_on_finished(void *self, uint64_t change_id,
     c->request = NULL;
 }
 
-/* Returns true if a majority of the new configuration is reachable, or if the
- * operator forces the change. Otherwise returns false, and fails the change
- * once quorum_deadline_ns has passed. */
+/* Returns true if a majority of the new configuration works, or if the operator
+ * forces the change. Otherwise returns false, and fails the change once waiting
+ * is of no more use. */
 static bool check_new_quorum(struct server *server)
 {
-    struct changes *c = &server->changes;
     char reason[sizeof((struct request_result *)0)->reason];
+    const enum new_members_state state =
+        request_params_of(server->changes.request)->force
+            ? NEW_MEMBERS_READY
+            : new_quorum_poll(server, reason, sizeof reason);
 
-    /* Start the change only if a majority of C_new is reachable. Joint
-     * consensus needs that majority for every commit (section 6), so the
-     * cluster would otherwise be stuck, unable even to undo the change. */
-    if (request_params_of(c->request)->force ||
-        target_config_has_quorum(server, reason, sizeof reason)) {
-        return true;
-    }
-    if (net_clock_ns() > c->quorum_deadline_ns) {
+    if (state == NEW_MEMBERS_FAILED) {
         fail_change(server, REQUEST_CONFLICT, "%s", reason);
     }
-    return false;
+    return state == NEW_MEMBERS_READY;
 }
 
 static void submit_to_node(struct server *server)
@@ -358,8 +348,7 @@ static void start_change(struct server *server,
         c->switch_deadline_ns = raft_min(c->switch_deadline_ns,
                                          request_params_of(request)->until_ns);
     }
-    c->quorum_deadline_ns = raft_min(net_clock_ns() + QUORUM_WAIT_S * NS_PER_S,
-                                     c->new_members_deadline_ns);
+    new_quorum_begin(server);
 }
 
 static void advance_change(struct server *server)

@@ -45,6 +45,14 @@ struct leader_transfer {
     uint64_t until_ns;
 };
 
+/* What a member has reported since the membership change began. */
+struct member_progress {
+    bool has_replied;
+    raft_index match_index;
+    uint64_t snapshot_bytes; /* of the snapshot that it is receiving */
+    uint64_t advanced_ns;    /* when either number last grew */
+};
+
 struct changes {
     /* Queued membership requests, oldest first. */
     struct queued_change waiting[CHANGES_MAX_QUEUED];
@@ -78,6 +86,10 @@ struct changes {
     /* The membership change fails if a majority of the new configuration is
      * still unreachable at this time. */
     uint64_t quorum_deadline_ns;
+    /* The leader's last index when the change began. A member counts toward
+     * that majority once it has stored this entry. */
+    raft_index needed_index;
+    struct member_progress progress[RAFT_MAX_SLOTS]; /* by configuration slot */
     /* When to stop retrying a membership change that the Raft core refuses
      * because it is busy, for example with an earlier change. */
     uint64_t until_ns;
@@ -131,11 +143,6 @@ bool target_config_build(struct server *server,
  * is wiped, because the server then gets a new id. */
 bool target_config_is_replaced(const struct server *server,
                                const struct raft_member *member);
-/* Returns true if this leader can reach a majority of the new configuration. If
- * not, `reason` receives an error message that names the unreachable members.
- * Servers being added are assumed to be reachable. */
-bool target_config_has_quorum(const struct server *server, char *reason,
-                              size_t bytes);
 /* Turns server->changes.wanted.members[i] into a server to be added, at the
  * same address. Call this during a membership change, on finding that the
  * member lost its data and restarted with a new id. */
@@ -187,6 +194,19 @@ void new_members_invite(struct server *server);
 /* Cleans up after an abandoned membership change: clears the requested member
  * list, and stops connecting to servers that are not members. */
 void new_members_reset(struct server *server);
+
+/* ---- new_quorum.c -------------------------------------------------------- */
+
+/* Starts to check that a majority of server->changes.wanted works. Call it
+ * after new_members_discover(). */
+void new_quorum_begin(struct server *server);
+/* Notes a reply to AppendEntries or InstallSnapshot. */
+void new_quorum_on_reply(struct server *server,
+                         const struct raft_message *reply);
+/* Returns NEW_MEMBERS_READY if that majority works, and NEW_MEMBERS_WAITING
+ * while it still may. Otherwise `reason` names the members that do not. */
+enum new_members_state new_quorum_poll(const struct server *server,
+                                       char *reason, size_t bytes);
 
 /* ---- member_names.c ------------------------------------------------------ */
 
