@@ -89,4 +89,17 @@ for ((round = 0; round < ${MOVE_ROUNDS:-1}; round++)); do
     done
     expect_new_addresses "$description"
 done
+
+# A leader that has moved records its new address even if it first fails to add a server.
+for i in 1 2 3; do kill_node $i; done
+rm -rf "${directory[1]}"
+restart_without_peers 1
+expect_eventual_body "a write to a lone server" true -XPUT -d 1 "http://${http[1]}/v1/kv/key"
+kill_node 1
+start_elsewhere 1
+wait_until 10 is_ready 1 || fail "the lone server does not restart"
+request "http://${http[1]}/raft/join" -d "{\"node_id\":\"node2\",\"raft_address\":\"${raft[2]}\"}"
+assert_matches "adding a server that is down" "$status:$body" "422:*does not answer*"
+lists_own_address() { [[ $(get_json_field 1 /cluster raft) == "${raft[1]}" ]]; }
+wait_until 10 lists_own_address || fail "a failed addition hides the leader's move"
 finish

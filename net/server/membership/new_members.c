@@ -82,17 +82,13 @@ static void dial(struct server *server, bool request_switch)
 {
     const struct raft_config *config = raft_node_config(server->node);
     const struct raft_change *wanted = &server->changes.wanted;
-    struct net_target targets[RAFT_MAX_SLOTS + RAFT_MAX_VOTERS];
+    struct raft_config staying = {0};
+    struct net_target targets[RAFT_MAX_VOTERS];
     size_t count = 0;
 
     for (size_t slot = 0; slot < config->member_count; slot++) {
-        const struct raft_member *member = &config->members[slot];
-
-        if (member->id != storage_identity(server->storage)->server_id &&
-            !is_replaced(wanted, member)) {
-            targets[count] = (struct net_target){.server_id = member->id};
-            memcpy(targets[count++].address, member->address,
-                   RAFT_MAX_ADDRESS_BYTES);
+        if (!is_replaced(wanted, &config->members[slot])) {
+            staying.members[staying.member_count++] = config->members[slot];
         }
     }
     for (size_t i = 0; i < wanted->member_count; i++) {
@@ -109,7 +105,7 @@ static void dial(struct server *server, bool request_switch)
                    RAFT_MAX_ADDRESS_BYTES);
         }
     }
-    net_set_targets(server->net, targets, count);
+    net_dial_members(server->net, &staying, targets, count);
 }
 
 /* ---- Detecting replaced members ------------------------------------------ */
