@@ -11,6 +11,7 @@
 #include <stdio.h>
 
 #include "net/clock.h"
+#include "raft/base/numbers.h"
 
 /* Uses the current time, in microseconds since 1970, as the new log's starting
  * index. No log grows by a million entries per second, so this exceeds every
@@ -22,6 +23,7 @@ int seed_snapshot_choose_index(raft_index last, raft_index *index,
      * every old index. JSON clients store numbers as doubles, which hold such
      * an index exactly until the year 2255. */
     *index = net_time_us();
+    last = raft_max(last, SEED_SNAPSHOT_MIN_INDEX);
     if (*index > last) {
         return 0;
     }
@@ -29,8 +31,8 @@ int seed_snapshot_choose_index(raft_index last, raft_index *index,
     (void)snprintf(error->text, sizeof(error->text),
                    "this machine's clock seems to be behind: recovery uses the "
                    "current time in microseconds as the new log's starting "
-                   "index, which must be above the old log's last index, %llu. "
-                   "Correct the clock, then try again",
+                   "index, which must be above %llu. Correct the clock, then "
+                   "try again",
                    (unsigned long long)last);
     return -1;
 }

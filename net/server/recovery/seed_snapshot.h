@@ -20,7 +20,8 @@
  * microseconds.
  *
  * `last` is the last index in the recovered data. Returns 0, or -1 with *error
- * set if the clock is too far behind to give a higher index. */
+ * set if the clock is too far behind to give an index above both that and
+ * SEED_SNAPSHOT_MIN_INDEX. */
 int seed_snapshot_choose_index(raft_index last, raft_index *index,
                                struct storage_error *error);
 
