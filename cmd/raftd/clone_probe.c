@@ -34,12 +34,44 @@ unsigned clone_probe_result(struct cluster_clone *first)
 
 /* ---- Probing one server -------------------------------------------------- */
 
-/* Parses a peer's response to GET /cluster. Returns true if the peer's cluster
- * is a clone of ours. Clones are separate clusters that arise when several
- * servers restore the same data. Returns false for an invalid response. */
-static bool read_cluster(struct cluster_clone *cluster_clone, uint64_t ours,
-                         const cJSON *json)
+/* Returns the HTTP address of another process that has our server id, according
+ * to a response from our own cluster id, or NULL if there is none. Such a
+ * process runs on a copy of our data directory.
+ *
+ * Our own response lists the address that we advertise, whatever proxy it came
+ * through. A follower's may list an earlier one, so only a leader, which
+ * reports each member's lag, or a lone server that is searching too is
+ * believed. */
+static const char *find_copy(const struct join_client *self, const cJSON *json)
 {
+    const bool is_searching = json_get_string(json, "copy") != NULL;
+    const cJSON *member;
+
+    cJSON_ArrayForEach(member,
+                       cJSON_GetObjectItemCaseSensitive(json, "members"))
+    {
+        const char *const id = json_get_string(member, "id");
+        const char *const http = json_get_string(member, "http");
+        const cJSON *const lag =
+            cJSON_GetObjectItemCaseSensitive(member, "lag");
+        uint64_t server_id;
+
+        if (id != NULL && cluster_parse_id(id, &server_id) &&
+            server_id == self->server_id && http != NULL && *http != '\0' &&
+            strcmp(http, self->http_address) != 0 &&
+            (is_searching || cJSON_IsNumber(lag))) {
+            return http;
+        }
+    }
+    return NULL;
+}
+
+/* Parses a peer's response to GET /cluster. Returns true if the peer's cluster
+ * is a clone of ours. Returns false for an invalid response. */
+static bool read_cluster(struct cluster_clone *cluster_clone,
+                         const struct join_client *self, const cJSON *json)
+{
+    const uint64_t ours = atomic_load(&self->probe_cluster_id);
     const char *const id = json_get_string(json, "cluster");
     const char *const copy = json_get_string(json, "copy");
     const char *const raft = json_get_string(
@@ -55,7 +87,14 @@ static bool read_cluster(struct cluster_clone *cluster_clone, uint64_t ours,
                           : strcmp(copy, "unwritten") == 0 ? CLONE_UNWRITTEN
                                                            : CLONE_WRITTEN;
     snprintf(cluster_clone->raft, sizeof cluster_clone->raft, "%s", raft);
-    return clone_ids_related(ours, cluster_clone->cluster_id);
+    const char *const twin =
+        cluster_clone->cluster_id == ours ? find_copy(self, json) : NULL;
+
+    if (twin != NULL) {
+        /* Copies are ranked by this address, so all must see the same one. */
+        snprintf(cluster_clone->http, sizeof cluster_clone->http, "%s", twin);
+    }
+    return twin != NULL || clone_ids_related(ours, cluster_clone->cluster_id);
 }
 
 static bool probe_server(struct join_client *join_client,
@@ -78,9 +117,7 @@ static bool probe_server(struct join_client *join_client,
             json_parse(response + head.bytes, byte_count - head.bytes, &error);
     }
     const bool is_clone =
-        json != NULL &&
-        read_cluster(cluster_clone, atomic_load(&join_client->probe_cluster_id),
-                     json);
+        json != NULL && read_cluster(cluster_clone, join_client, json);
 
     cJSON_Delete(json);
     free(response);

@@ -89,6 +89,13 @@ wait_until 20 is_ready "$stays" || fail "neither node serves"
 assert_equal "the serving node has its own data" "$(read_value "$stays")" "200:node$stays"
 write_own_name "$refuses"
 assert_equal "a write to the other node" "$status" 503
+has_lease() {
+    [[ $(stat_of "$refuses" state) == Leader &&
+        $(stat_of "$refuses" applied_index) == "$(stat_of "$refuses" last_log_index)" ]]
+}
+wait_until 20 has_lease || fail "the other node does not lead its own cluster"
+request "http://${http[refuses]}/key/from?level=default"
+assert_equal "a lease read at the other node" "$status" 503
 request "http://${http[refuses]}/readyz"
 assert_matches "the other node's /readyz" "$status:$body" "503:${http[stays]} *same data*"
 
@@ -98,5 +105,36 @@ restore "$refuses"
 start_restored "$refuses" -join "${http[stays]}"
 wait_until 20 form_one_cluster 1 2 || fail "a restored server does not join the one with writes"
 assert_equal "the joined node has the other's write" "$(read_value "$refuses")" "200:node$stays"
+
+# ---- Of three copies of one restored directory, only one serves ----------------
+for i in 1 2; do kill_node "$i"; done
+is_refusing() { # node
+    request "http://${http[$1]}/readyz"
+    [[ $status:$body == 503:*"same data"* ]]
+}
+only_one_serves() { # sets stays
+    local i count=0
+    for i in 1 2 3; do
+        if is_refusing "$i"; then count=$((count + 1)); else stays=$i; fi
+    done
+    ((count == 2)) && is_ready "$stays"
+}
+for flags in "-join ${http[1]},${http[2]},${http[3]}" "--peers $peers"; do
+    restore 1
+    for i in 2 3; do
+        rm -rf "${directory[i]}"
+        cp -Rp "${directory[1]}" "${directory[i]}"
+    done
+    for i in 1 2 3; do
+        # shellcheck disable=SC2086 # two words
+        start_restored "$i" $flags
+    done
+    wait_until 20 only_one_serves || fail "$flags: the copies serve as separate clusters"
+    write_own_name "$stays"
+    assert_equal "$flags: a write to the copy that serves" "$status" 200
+    write_own_name $((stays % 3 + 1))
+    assert_equal "$flags: a write to another copy" "$status" 503
+    for i in 1 2 3; do kill_node "$i"; done
+done
 
 finish
