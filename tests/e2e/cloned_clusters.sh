@@ -41,7 +41,7 @@ read_value() { # node; prints "status:value"
 form_one_cluster() { # nodes
     local i
     for i in "$@"; do
-        [[ $(member_count "$i") == "$#" ]] && is_ready "$i" || return 1
+        has_members "$i" $# || return 1
     done
 }
 
