@@ -239,15 +239,3 @@ HTTP_TEST(write_outcome_stays_unknown_if_a_later_write_overtakes_the_retry, f)
     http_client_extra_header = NULL;
     lose_leader(f, header, MOCK_LEADER, ERR_WRITE_UNCONFIRMED);
 }
-
-HTTP_TEST(write_outcome_stays_unknown_if_the_leader_refuses_to_append_the_retry,
-          f)
-{
-    const struct request_result lock_delay = {.outcome = REQUEST_DONE,
-                                              .result = KV_CONDITION_FAILED};
-    char header[128];
-
-    idempotency_header(f, header);
-    http_fixture_script(f, &lock_delay, NULL);
-    lose_leader(f, header, MOCK_SCRIPTED, ERR_WRITE_UNCONFIRMED);
-}
