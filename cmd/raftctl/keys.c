@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "cmd/raftctl/escape.h"
+#include "kv/command.h"
 
 enum { MAX_FILE_BYTES = 256 << 20 };
 
@@ -70,6 +71,48 @@ static void print_export(FILE *out, const cJSON *pairs)
     fputs("]\n", out);
 }
 
+/* Checks that a name from a listing is the key's real name. The server lists a
+ * key that is not UTF-8 with U+FFFD in place of the invalid bytes. A real key
+ * may have that character too, but it can be read under its listed name. */
+static int check_name(struct ctl *c, const char *name)
+{
+    if (strstr(name, "\xef\xbf\xbd") == NULL) {
+        return CTL_OK;
+    }
+    return strlen(name) > KV_MAX_KEY_BYTES ? CTL_NOT_FOUND
+                                           : ctl_fetch_key(c, name, "raw");
+}
+
+/* Fails unless an import of the pairs in c->json would restore every key. */
+static int check_export(struct ctl *c)
+{
+    cJSON *const pairs = c->json;
+    char *name = NULL;
+    int status = CTL_OK;
+
+    c->json = NULL; /* or the next request would free it */
+    for (const cJSON *pair = pairs->child; pair != NULL && status == CTL_OK;
+         pair = pair->next) {
+        const char *const previous = name;
+
+        /* Real names are listed in ascending order. That exposes a key whose
+         * altered name is the real name of another. */
+        name = ctl_field(pair, "Key");
+        status = previous != NULL && strcmp(previous, name) >= 0
+                     ? CTL_NOT_FOUND
+                     : check_name(c, name);
+    }
+    c->json = pairs;
+    if (status != CTL_NOT_FOUND) {
+        return status;
+    }
+    ctl_sanitize(name);
+    return ctl_fail(c, CTL_FAILED,
+                    "cannot export a key that is not UTF-8 (at or before "
+                    "\"%s\"): use \"raftctl backup\" instead",
+                    name);
+}
+
 /* Warns if the key prefix looks like a mistake that would make the output
  * silently miss keys. For example, Consul users may expect "/" to match all
  * keys. In raftctl, it matches only keys that start with a slash. */
@@ -98,8 +141,11 @@ static void warn_about_prefix(const struct ctl *c, const char *prefix)
 int ctl_list(struct ctl *c)
 {
     const char *prefix = c->argument_count > 0 ? c->arguments[0] : "";
-    const int status = ctl_read_key(c, prefix, c->as_json ? "recurse" : "keys");
+    int status = ctl_read_key(c, prefix, c->as_json ? "recurse" : "keys");
 
+    if (status == CTL_OK && c->as_json) {
+        status = check_export(c);
+    }
     if (status != CTL_OK) {
         return status;
     }
