@@ -9,6 +9,7 @@
 #include <openssl/err.h>
 #include <openssl/x509v3.h>
 #include <stdio.h>
+#include <string.h>
 #include <time.h>
 
 #include "http/https/tls_session.h"
@@ -57,6 +58,24 @@ bool tls_context_is_current(const SSL_CTX *context, const struct pem_file *file,
 /* Without a passphrase, OpenSSL would ask for one on the terminal. */
 static char no_passphrase[] = "";
 
+/* Reports that the file lacks `what`. A file in UTF-16 looks correct in an
+ * editor, so that cause is named. It starts with a byte order mark, or with an
+ * ASCII character, one of whose two bytes is 0. */
+static bool fail_as_missing(const struct pem_file *file, const char *what,
+                            char error[CERTIFICATES_ERROR_BYTES])
+{
+    const bool is_utf16 =
+        file->byte_count >= 2 && (memcmp(file->bytes, "\xff\xfe", 2) == 0 ||
+                                  memcmp(file->bytes, "\xfe\xff", 2) == 0 ||
+                                  memchr(file->bytes, 0, 2) != NULL);
+    char cause[128];
+
+    (void)snprintf(
+        cause, sizeof(cause), "the file has no %s in PEM format%s", what,
+        is_utf16 ? ": it is encoded in UTF-16; save it as ASCII" : "");
+    return pem_file_fail(file, cause, error);
+}
+
 /* Returns the file's certificates, of which there is at least one, or NULL with
  * a message. */
 static STACK_OF(X509) * parse_certificates(const struct pem_file *file,
@@ -67,7 +86,8 @@ static STACK_OF(X509) * parse_certificates(const struct pem_file *file,
 
     ERR_clear_error();
     while (text != NULL && list != NULL) {
-        X509 *next = PEM_read_bio_X509(text, NULL, NULL, no_passphrase);
+        /* PEM_read_bio_X509() would skip "TRUSTED CERTIFICATE" blocks. */
+        X509 *next = PEM_read_bio_X509_AUX(text, NULL, NULL, no_passphrase);
 
         if (next == NULL || sk_X509_push(list, next) == 0) {
             X509_free(next);
@@ -84,10 +104,11 @@ static STACK_OF(X509) * parse_certificates(const struct pem_file *file,
         return list;
     }
     sk_X509_pop_free(list, X509_free);
-    (void)pem_file_fail(file,
-                        is_at_end ? "the file has no certificate in PEM format"
-                                  : "a certificate is damaged or cut off",
-                        error);
+    if (is_at_end) {
+        (void)fail_as_missing(file, "certificate", error);
+    } else {
+        (void)pem_file_fail(file, "a certificate is damaged or cut off", error);
+    }
     return NULL;
 }
 
@@ -136,9 +157,7 @@ static bool use_key(SSL_CTX *context,
 
     (void)BIO_free(text);
     if (key == NULL) {
-        return pem_file_fail(
-            file, "the file has no unencrypted private key in PEM format",
-            error);
+        return fail_as_missing(file, "unencrypted private key", error);
     }
     const bool matches =
         X509_check_private_key(SSL_CTX_get0_certificate(context), key) == 1 &&
@@ -158,6 +177,55 @@ static bool use_key(SSL_CTX *context,
                    "the key does not match the certificate in %.200s",
                    files[PEM_CERTIFICATE].path);
     return matches || pem_file_fail(file, mismatch, error);
+}
+
+/* Lets two connected ends take turns. Returns true if the client completes the
+ * handshake, for which the server must have proved that it has the key. */
+static bool run_handshake(SSL *client, SSL *server)
+{
+    enum { MAX_TURNS = 100 };
+
+    for (int turn = 0; turn < MAX_TURNS; turn++) {
+        SSL *end = turn % 2 == 0 ? client : server;
+        const int result = end == client ? SSL_connect(end) : SSL_accept(end);
+
+        if (result == 1 && end == client) {
+            return true;
+        }
+        if (result != 1 && !SSL_want_read(end) && !SSL_want_write(end)) {
+            return false;
+        }
+    }
+    return false;
+}
+
+/* OpenSSL loads some certificates that no ordinary client can use, such as one
+ * with a key on the curve secp256k1. To detect those, this function runs a
+ * handshake in memory, with a client that offers OpenSSL's default curves and
+ * signature algorithms, as curl does. Trust is left to tls_check(). */
+static bool try_handshake(SSL_CTX *context, const struct pem_file *file,
+                          char error[CERTIFICATES_ERROR_BYTES])
+{
+    SSL *client = SSL_new(context), *server = SSL_new(context);
+    BIO *client_end, *server_end;
+    bool is_done = false;
+    char cause[250];
+
+    if (client != NULL && server != NULL &&
+        BIO_new_bio_pair(&client_end, 0, &server_end, 0) == 1) {
+        SSL_set_bio(client, client_end, client_end);
+        SSL_set_bio(server, server_end, server_end);
+        SSL_set_verify(client, SSL_VERIFY_NONE, NULL);
+        SSL_set_verify(server, SSL_VERIFY_NONE, NULL);
+        is_done = run_handshake(client, server);
+    }
+    (void)snprintf(cause, sizeof(cause),
+                   "a TLS handshake with this certificate fails (%s): use an "
+                   "RSA or P-256 key, and only the issuers that it needs",
+                   tls_last_reason());
+    SSL_free(client);
+    SSL_free(server);
+    return is_done || pem_file_fail(file, cause, error);
 }
 
 /* Names the authorities in the request for a client's certificate, so that a
@@ -259,14 +327,17 @@ static bool choose_settings(SSL_CTX *context)
 
 static bool use_files(SSL_CTX *context,
                       const struct pem_file files[PEM_FILE_COUNT],
-                      bool verifies_clients,
+                      const struct certificate_files *settings,
                       char error[CERTIFICATES_ERROR_BYTES])
 {
     const struct pem_file *own = &files[PEM_CERTIFICATE];
+    const bool is_server = settings->host != NULL;
+    const bool verifies_clients = settings->verifies_clients;
 
     if (own->path != NULL &&
         (!use_certificate(context, own, error) ||
          !use_key(context, files, error) ||
+         (is_server && !try_handshake(context, own, error)) ||
          (verifies_clients && !verify_clients(context, own, error)))) {
         return false;
     }
@@ -274,7 +345,7 @@ static bool use_files(SSL_CTX *context,
 }
 
 SSL_CTX *tls_context_create(const struct pem_file files[PEM_FILE_COUNT],
-                            bool verifies_clients,
+                            const struct certificate_files *settings,
                             char error[CERTIFICATES_ERROR_BYTES])
 {
     /* By default, exit() would free OpenSSL's state, while other threads may
@@ -286,7 +357,7 @@ SSL_CTX *tls_context_create(const struct pem_file files[PEM_FILE_COUNT],
     if (context == NULL || !choose_settings(context)) {
         (void)snprintf(error, CERTIFICATES_ERROR_BYTES,
                        "cannot set up OpenSSL: %s", tls_last_reason());
-    } else if (use_files(context, files, verifies_clients, error)) {
+    } else if (use_files(context, files, settings, error)) {
         return context;
     }
     SSL_CTX_free(context);

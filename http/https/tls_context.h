@@ -25,7 +25,7 @@ bool pem_file_fail(const struct pem_file *file, const char *cause,
 /* Returns a context for both ends of a connection, which the caller must free.
  * On failure, returns NULL with a message in `error`. */
 SSL_CTX *tls_context_create(const struct pem_file files[PEM_FILE_COUNT],
-                            bool verifies_clients,
+                            const struct certificate_files *settings,
                             char error[CERTIFICATES_ERROR_BYTES]);
 
 /* Returns false, with a message about `file`, if the context's own certificate

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT
  *
  * tls_session.c - runs TLS over one non-blocking socket, with OpenSSL 3. */
-#define OPENSSL_API_COMPAT 30000 /* OpenSSL 4 deprecates SSL_set1_host() */
+#define OPENSSL_API_COMPAT 30000 /* OpenSSL 4 deprecates the name checks */
 
 #include "http/https/tls_session.h"
 
@@ -10,6 +10,7 @@
 #include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/socket.h>
 
 struct tls_session {
@@ -254,11 +255,20 @@ const struct tls_session_ops tls_session_ops = {
 
 /* ---- Opening ------------------------------------------------------------- */
 
+size_t tls_name_length(const char *host)
+{
+    const size_t length = strlen(host);
+
+    return length > 0 && host[length - 1] == '.' ? length - 1 : length;
+}
+
 /* Requires the server's certificate to list `host` among its subject
- * alternative names. An IP address is not sent as the server name (SNI),
- * because RFC 6066 allows only DNS names there. */
+ * alternative names. RFC 6066 allows neither an IP address nor a final dot in
+ * the server name (SNI). */
 static bool expect_host(SSL *ssl, const char *host)
 {
+    X509_VERIFY_PARAM *names = SSL_get0_param(ssl);
+
     SSL_set_verify(ssl, SSL_VERIFY_PEER, NULL);
     SSL_set_hostflags(ssl, TLS_HOST_FLAGS);
     /* OpenSSL would check no name at all for "", and accept any subdomain for
@@ -266,9 +276,11 @@ static bool expect_host(SSL *ssl, const char *host)
     if (*host == '\0' || *host == '.') {
         return false;
     }
-    return X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(ssl), host) == 1 ||
-           (SSL_set1_host(ssl, host) == 1 &&
-            SSL_set_tlsext_host_name(ssl, host) == 1);
+    return X509_VERIFY_PARAM_set1_ip_asc(names, host) ||
+           (X509_VERIFY_PARAM_set1_host(names, host, tls_name_length(host)) &&
+            X509_VERIFY_PARAM_add1_host(names, host, 0) &&
+            SSL_set_tlsext_host_name(ssl,
+                                     X509_VERIFY_PARAM_get0_host(names, 0)));
 }
 
 struct tls_session *tls_session_open(SSL_CTX *context, int fd, const char *host)

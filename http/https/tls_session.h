@@ -22,6 +22,10 @@ extern const struct tls_session_ops tls_session_ops;
 struct tls_session *tls_session_open(SSL_CTX *context, int fd,
                                      const char *host);
 
+/* Returns the length of `host` without the final dot of an absolute DNS name.
+ * A certificate may list the name with or without that dot. */
+size_t tls_name_length(const char *host);
+
 /* Describes the oldest error in this thread's OpenSSL error queue. The result
  * is a constant string. */
 const char *tls_last_reason(void);

@@ -168,6 +168,15 @@ static bool wants_keep_alive(const struct http_request *request,
     return seen->connections > 0 ? !seen->closes : !is_http_1_0(request);
 }
 
+/* Like list_contains(), but `host` may also be the absolute form of a listed
+ * name, which ends with a dot. */
+static bool lists_host(const char *list, const char *host, size_t bytes)
+{
+    return list_contains(list, host, bytes) ||
+           (bytes > 1 && host[bytes - 1] == '.' &&
+            list_contains(list, host, bytes - 1));
+}
+
 /* Returns true if an attacker cannot control the host name in `address`. Safe
  * names are IP addresses, names without a dot, names under .localhost, and our
  * configured names. The port is ignored, because clients may reach us through a
@@ -195,9 +204,9 @@ static bool is_safe_name(const struct http *http, const char *address,
             memchr(address, '.', host) == NULL ||
             (host > local_bytes && strncasecmp(address + host - local_bytes,
                                                local, local_bytes) == 0) ||
-            list_contains(settings->listen, address, host) ||
-            list_contains(settings->advertise, address, host) ||
-            list_contains(settings->names, address, host));
+            lists_host(settings->listen, address, host) ||
+            lists_host(settings->advertise, address, host) ||
+            lists_host(settings->names, address, host));
 }
 
 /* Returns true if the request's host name is safe from DNS rebinding. The name
