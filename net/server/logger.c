@@ -383,23 +383,48 @@ static void *write_queue(void *unused)
     return NULL;
 }
 
+/* Runs in the child after fork(), which copies the queue but not its thread.
+ * The queued lines are left to the parent. The lock is initialized again,
+ * because one of the parent's threads may have held it. */
+static void forget_thread(void)
+{
+    pthread_mutex_init(&queue.lock, NULL);
+    pthread_cond_init(&queue.changed, NULL);
+    queue.has_thread = false;
+    queue.is_writing = false;
+    queue.used = 0;
+    queue.dropped = 0;
+}
+
+static void install_fork_handler(void)
+{
+    (void)pthread_atfork(NULL, NULL, forget_thread);
+}
+
 /* Starts the thread that writes to stderr, with all signals blocked. In
  * particular, SIGTTOU must be blocked. Under `stty tostop`, that signal would
  * suspend a background process as soon as it wrote to the terminal. */
 bool logger_start_thread(void)
 {
+    static pthread_once_t once = PTHREAD_ONCE_INIT;
     pthread_t thread;
     sigset_t all;
     sigset_t before;
 
+    pthread_once(&once, install_fork_handler);
     sigfillset(&all);
     pthread_sigmask(SIG_SETMASK, &all, &before);
-    queue.has_thread = pthread_create(&thread, NULL, write_queue, NULL) == 0;
-    pthread_sigmask(SIG_SETMASK, &before, NULL);
-    if (queue.has_thread) {
+    pthread_mutex_lock(&queue.lock);
+    if (!queue.has_thread &&
+        pthread_create(&thread, NULL, write_queue, NULL) == 0) {
         pthread_detach(thread);
+        queue.has_thread = true;
     }
-    return queue.has_thread;
+    const bool has_thread = queue.has_thread;
+
+    pthread_mutex_unlock(&queue.lock);
+    pthread_sigmask(SIG_SETMASK, &before, NULL);
+    return has_thread;
 }
 
 void log_raw(const char *line, size_t byte_count)

@@ -28,7 +28,8 @@ enum log_level { LOG_ERROR = 0, LOG_WARN, LOG_INFO, LOG_DEBUG };
 void logger_open(enum log_level level, const char *node);
 
 /* Starts the thread that writes log lines to stderr, so that logging no longer
- * blocks the caller. Returns false if the thread cannot be started. */
+ * blocks the caller. Does nothing if this process has that thread already; a
+ * forked child does not. Returns false if the thread cannot be started. */
 bool logger_start_thread(void);
 
 /* Waits up to 2 seconds for all queued lines to be written. Call it before the
