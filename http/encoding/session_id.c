@@ -38,6 +38,19 @@ uint64_t session_id_parse(const char *text, size_t bytes)
     return strcasecmp(copy, again) == 0 ? id : 0;
 }
 
+bool session_id_occurs_in(const char *text)
+{
+    const size_t id_bytes = SESSION_ID_TEXT_BYTES - 1;
+    const size_t bytes = strlen(text);
+
+    for (size_t at = 0; at + id_bytes <= bytes; at++) {
+        if (session_id_parse(text + at, id_bytes) != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool idempotency_key_parse(const char *text, uint64_t *session,
                            uint64_t *number)
 {

@@ -21,6 +21,9 @@ void session_id_format(uint64_t id, char text[SESSION_ID_TEXT_BYTES]);
  * a UUID that session_id_format() could have produced. */
 uint64_t session_id_parse(const char *text, size_t bytes);
 
+/* Returns true if session_id_parse() accepts some part of the text. */
+bool session_id_occurs_in(const char *text);
+
 /* Parses the value of an Idempotency-Key header. Returns false unless it is a
  * session UUID, a colon, and a sequence number from 1 to 2^64 - 1. */
 bool idempotency_key_parse(const char *text, uint64_t *session,

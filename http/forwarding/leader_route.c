@@ -95,5 +95,6 @@ void request_start_leader_wait(struct http_request *request)
 
 bool request_is_repeatable(const struct http_request *request)
 {
-    return request_is_retried_here(request) && request->idempotency_key != NULL;
+    return request_is_retried_here(request) &&
+           (request->is_idempotent || request->idempotency_key != NULL);
 }

@@ -67,7 +67,7 @@ void request_start_leader_wait(struct http_request *request);
 
 /* Returns true if this server retries a write even after an attempt that may
  * have succeeded. That needs an Idempotency-Key header, which lets the state
- * machine skip duplicates. */
+ * machine skip duplicates, unless the request is idempotent by nature. */
 bool request_is_repeatable(const struct http_request *request);
 
 #endif

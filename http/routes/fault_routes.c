@@ -34,7 +34,7 @@ static int forward_if_for_other(struct http_request *request)
     struct server_status view;
     int status = 0;
 
-    if (request->http->settings.lab == NULL && !request_is_read(request)) {
+    if (request->http->settings.lab == NULL && !request->is_read_only) {
         return respond_error(request, ERR_LAB_DISABLED);
     }
     if (url_find_parameter(request->query, "at", &value, &bytes) == 0 ||
@@ -49,7 +49,7 @@ static int forward_if_for_other(struct http_request *request)
     if (view.config.members[slot].id == view.raft.id) {
         return 0;
     }
-    status = request_is_read(request) ? 0 : body_read(request, BODY_BYTES);
+    status = request->is_read_only ? 0 : body_read(request, BODY_BYTES);
     return status != 0 ? status
                        : forward_to_server(request, view.member_http[slot]);
 }

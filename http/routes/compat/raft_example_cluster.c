@@ -178,7 +178,7 @@ static int respond_with_stats(struct http_request *request, const char *message)
 
     cluster_copy_view(request, &view);
     if (stats == NULL || !add_stats(stats, &view) ||
-        (request_is_read(request) && !add_disk(stats, &view)) ||
+        (request->is_read_only && !add_disk(stats, &view)) ||
         cJSON_AddStringToObject(json, "message", message) == NULL) {
         cJSON_Delete(json);
         json = NULL;

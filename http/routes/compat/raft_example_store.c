@@ -60,7 +60,7 @@ static int read_key(struct http_request *request, struct key *key)
     /* If a read names no key, tell the client how to list all keys. The hint
      * goes in the "detail" field, because clients expect an exact text in the
      * "error" field. */
-    if (status == 0 && key->byte_count == 0 && request_is_read(request)) {
+    if (status == 0 && key->byte_count == 0 && request->is_read_only) {
         struct http_response response = error_response(ERR_INVALID_KEY);
 
         response.status = 422;

@@ -270,7 +270,7 @@ RAFTCTL_TEST(raftctl_reports_why_an_https_request_failed)
                      CTL_OK);
     assert_int_equal(RAFTCTL(TRUSTING("ca.pem"), server, "member"),
                      CTL_REJECTED);
-    assert_like(output, "*client certificate is required*");
+    assert_like(output, "*client certificate is required*CA*signed*");
     assert_int_equal(RAFTCTL(TRUSTING("other-ca.pem"), server, "member"),
                      CTL_NO_LEADER);
     assert_like(output, "*HTTPS failed with 127.0.0.1:*certificate rejected*");
