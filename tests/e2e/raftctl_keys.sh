@@ -126,6 +126,19 @@ expect_raftctl $'0:/slash\nj/é' list
 expect_raftctl 0: put --json - <<<'[{"Key":"k\\u0000","Value":"YW\nJj\n","namespace":"default"}]'
 expect_raftctl 0:abc get 'k\u0000'
 
+# The servers list a key that is not UTF-8 with U+FFFD in place of its invalid bytes.
+# A valid key may have that very name.
+put_latin1_key() {
+    request -L -d '{"value":"1"}' "http://${http[leader]}/keys/u%FC"
+    [[ $status == 200 ]]
+}
+expect_raftctl 0: put $'u\xef\xbf\xbd' 1
+expect_raftctl $'0:*"u\xef\xbf\xbd"*' list --json u
+wait_until 10 put_latin1_key || fail "a key in Latin-1: $status $body"
+expect_raftctl '1:raftctl: *not UTF-8*raftctl backup*' list --json u
+expect_raftctl 0: delete $'u\xef\xbf\xbd'
+expect_raftctl '1:raftctl: *not UTF-8*raftctl backup*' list --json u
+
 # ---- Keys and values cannot forge lines or control a terminal -------------------
 
 expect_raftctl 0: put w/a $'1\ndelete\tw/b\r\e[2J\xc2\x9b\x9b'
