@@ -71,9 +71,9 @@ static void print_export(FILE *out, const cJSON *pairs)
     fputs("]\n", out);
 }
 
-/* Checks that a name from a listing is the key's real name. The server lists a
- * key that is not UTF-8 with U+FFFD in place of the invalid bytes. A real key
- * may have that character too, but it can be read under its listed name. */
+/* Returns CTL_NOT_FOUND if a listed name is not the key's real name. The server
+ * lists a key that is not UTF-8 with U+FFFD in place of the invalid bytes. A
+ * real key may have that character too, but can be read under that name. */
 static int check_name(struct ctl *c, const char *name)
 {
     if (strstr(name, "\xef\xbf\xbd") == NULL) {

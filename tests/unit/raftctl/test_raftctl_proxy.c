@@ -31,7 +31,7 @@ static int status_of(const char *servers, const struct ctl_request *request)
     return status;
 }
 
-HTTP_TEST(gateway_error_of_a_proxy_counts_as_no_response, f)
+HTTP_TEST(gateway_error_of_a_proxy_is_not_taken_for_a_refusal, f)
 {
     const struct ctl_request query = {.line = "GET /cluster"};
     const struct ctl_request change = {
@@ -42,10 +42,20 @@ HTTP_TEST(gateway_error_of_a_proxy_counts_as_no_response, f)
 
     (void)snprintf(alone, sizeof(alone), ":%d", port);
     (void)snprintf(both, sizeof(both), ":%d,:%d", port, f->port);
-    for (gateway_status = 502; gateway_status <= 504; gateway_status += 2) {
+    for (int status = 502; status <= 504; status += 2) {
+        gateway_status = status;
         assert_int_equal(status_of(both, &query), CTL_OK);
         assert_int_equal(status_of(alone, &query), CTL_NO_LEADER);
         assert_int_equal(status_of(both, &change), CTL_OUTCOME_UNKNOWN);
     }
+    /* The proxy's error must not hide a server's reason. */
+    const struct ctl_request read = {.line = "GET /key/k"};
+    struct ctl c = {.servers = both, .all_servers = both};
+
+    http_fixture_set_mode(f, MOCK_BUSY);
+    (void)snprintf(both, sizeof(both), ":%d,:%d", f->port, port);
+    assert_int_equal(ctl_request(&c, &read), CTL_NO_LEADER);
+    assert_int_equal(c.http_status, 503);
+    cJSON_Delete(c.json);
     mg_stop(proxy);
 }
