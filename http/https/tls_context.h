@@ -23,6 +23,7 @@ bool pem_file_fail(const struct pem_file *file, const char *cause,
                    char error[CERTIFICATES_ERROR_BYTES]);
 
 /* Returns a context for both ends of a connection, which the caller must free.
+ * If settings->host is set, the certificate must be able to serve a handshake.
  * On failure, returns NULL with a message in `error`. */
 SSL_CTX *tls_context_create(const struct pem_file files[PEM_FILE_COUNT],
                             const struct certificate_files *settings,

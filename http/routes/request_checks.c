@@ -195,6 +195,8 @@ static bool is_safe_name(const struct http *http, const char *address,
     const size_t host = strspn(address, in_names);
     const size_t port =
         address[host] == ':' ? 1 + strspn(address + host + 1, "0123456789") : 0;
+    /* The length without the final dot of an absolute name. */
+    const size_t name = host > 1 && address[host - 1] == '.' ? host - 1 : host;
 
     if (address[0] == '[') {
         return strspn(address, "[]:.0123456789abcdefABCDEF") >= bytes;
@@ -202,7 +204,8 @@ static bool is_safe_name(const struct http *http, const char *address,
     return host > 0 && host + port == bytes &&
            (strspn(address, "0123456789.") >= host ||
             memchr(address, '.', host) == NULL ||
-            (host > local_bytes && strncasecmp(address + host - local_bytes,
+            list_contains("localhost", address, name) ||
+            (name > local_bytes && strncasecmp(address + name - local_bytes,
                                                local, local_bytes) == 0) ||
             lists_host(settings->listen, address, host) ||
             lists_host(settings->advertise, address, host) ||

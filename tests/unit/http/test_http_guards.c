@@ -44,6 +44,8 @@ HTTP_TEST_AS(host_header_may_be_an_ip_address_or_a_local_or_configured_name, f,
         {200, GET_WITH_HOST("b.example:$P")},
         {200, GET_WITH_HOST("app.example")},
         {200, GET_WITH_HOST("app.example.:$P")},
+        {200, GET_WITH_HOST("localhost.:$P")},
+        {200, GET_WITH_HOST("a.localhost.")},
         {200, GET_WITH_HOST("raftd-0.raftd.SVC.local:$P")},
         {200, "GET /cluster HTTP/1.0\r\n\r\n"},
         {200, "GET http://kv.example:$P/cluster HTTP/1.1\r\n"

@@ -21,7 +21,8 @@ struct pki_certificate {
      * certificate authority. */
     const char *names;
     const char *usage; /* the extended key usage; NULL allows any */
-    /* An elliptic curve, "RSA" or "ED25519"; NULL means "P-256". */
+    /* An elliptic curve, "RSA", "ED25519", or "explicit" for P-256 with
+     * explicit parameters; NULL means "P-256". */
     const char *key_type;
     /* The period of validity, in seconds since 1970. A not_before_s of 0 means
      * an hour ago, and a not_after_s of 0 means a day from now. */
