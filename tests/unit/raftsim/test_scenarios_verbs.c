@@ -202,6 +202,31 @@ TEST(scenario_can_bootstrap_the_cluster_from_a_single_server)
 
 /* ---- Time ---------------------------------------------------------------- */
 
+static void assert_failover_passes(int seed, const char *events)
+{
+    char text[200];
+
+    snprintf(text, sizeof(text),
+             "servers 3\noptions default seed=%d\nelect S1\n%s\n", seed,
+             events);
+    assert_passes(text);
+}
+
+/* With some seeds, S3 times out too, and S2 needs its vote. */
+TEST(elect_command_wins_without_the_old_leaders_vote)
+{
+    for (int seed = 1; seed <= 40; seed++) {
+        assert_failover_passes(seed, "elect S2\nexpect S2.term=3");
+        assert_failover_passes(seed, "cut S1\nelect S2\nexpect S2.term=3");
+        assert_failover_passes(seed, "hold S1>S2\nelect S2 term=3");
+    }
+}
+
+TEST(elect_command_can_reach_a_later_term_through_a_split_vote)
+{
+    assert_failover_passes(2, "cut S1\nelect S2 term=4");
+}
+
 TEST(tick_and_run_commands_respect_each_servers_clock_rate)
 {
     assert_passes("servers 3\noptions paper election=100..100\n"
