@@ -15,11 +15,13 @@ expect_up() { cluster up && assert_matches "$1" "$exit_code:$output" "$2"; }
 secrets="$work/my secrets"
 "$RAFTD" --new-secrets >"$secrets"
 
+RAFTD_SECRETS=$secrets.typo expect_up "a mistyped path" '1:*has exited*'
+[[ ! -e $CLUSTER_DIR/settings ]] || fail "settings that no server accepted are saved"
 RAFTD_SECRETS=$secrets expect_up "a new cluster" '0:*'
 wait_until 10 raftctl --server "${http[1]}" --secrets "$secrets" put mine kept
 cluster down
 rm "$CLUSTER_DIR"/node3/{term,witness}
-RAFTD_SECRETS=$secrets expect_up "a corrupt server" '1:*node3 has exited; a restart cannot*recovery.md*'
+RAFTD_SECRETS=$secrets expect_up "a corrupt server" '1:*is corrupt*recovery.md*node3 has exited*'
 rm -r "$CLUSTER_DIR/node3"
 expect_up "a wiped server" '1:*node3 has lost its data*member remove*member add*'
 wait_until 10 is_up 3
@@ -43,6 +45,19 @@ expect_up "two wiped servers" '1:*node2 has lost*node3 has lost*Keep the remaini
 cluster down
 wait_for_exit $! || fail "make cluster does not exit"
 
+# ---- A running server without a directory has the data only in memory ----------
+delete_directory() { wait_until 10 rm -rf "$CLUSTER_DIR/node$1"; } # the server may be writing
+CLUSTER_DIR=$work/gone
+expect_up "three servers" '0:*'
+cluster status
+assert_equal "rows beyond 80 columns" "$(awk '/^node/ && length > 80' <<<"$output")" ''
+delete_directory 3
+expect_up "one deleted directory" '0:*no data directory for node3; see docs/recovery.md*'
+delete_directory 2
+expect_up "two deleted directories" '1:*no data directory for node2 node3; see docs/recovery.md*'
+assert_equal "other advice" "$(grep -E '^cluster:.*(kill|majority)' <<<"$output" || true)" ''
+cluster down
+
 NODES=2 CLUSTER_DIR=$work/two
 expect_up "two servers" '0:*'
 cluster down
@@ -56,12 +71,14 @@ kill -KILL "$(<"$CLUSTER_DIR/node1.pid")"
 is_down() { cluster status && [[ $output == *' - down '* ]] && ! (: <"/dev/tcp/$host/$HTTP_BASE") 2>/dev/null; }
 wait_until 10 is_down || fail "the server survives SIGKILL"
 RAFTD_LOG_LEVEL=typo expect_up "a failed restart" '1:*node1 has exited*'
+RAFTD_SECRETS=$secrets.typo expect_up "a restart with a mistyped path" '1:*node1 has exited*'
 expect_up "a cluster whose servers have all crashed" '0:*keeping RAFTD_SECRETS*'
 request "http://${http[1]}/lab"
 assert_equal "that cluster, without a token" "$status" 401
 cluster down
 rm "$CLUSTER_DIR"/node1/{term,witness}
 cluster run
-assert_matches "the only server is corrupt" "$exit_code:$output" '1:*node1 exited*; a restart cannot*'
+assert_matches "the only server is corrupt" "$exit_code:$output" '1:*is corrupt*recovery.md*node1 exited*'
+[[ $output != *'start it again'* ]] || fail "useless advice: $output"
 [[ $output != *RAFTD_SECRETS* ]] || fail "cluster-down does not forget the secrets"
 finish
