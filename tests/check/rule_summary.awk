@@ -86,13 +86,19 @@ function tags_in(row,    i, family, text)
     return substr(text, 2)
 }
 
-# Prints the counts in total[], passed[] and failed[], whose index is a row.
-function print_table(    row)
+# Prints the counts in total[], passed[] and failed[], whose index is a row. If `all_passing`
+# tests have passed, a last row counts those of them that are named after no rule.
+function print_table(all_passing,    row, in_rows)
 {
     printf "\n%-26s %-28s %s\n", "The paper", "Rules (make step TEST=AE_3)", "Tests passed"
     for (row = 1; row <= row_count; row++) {
         printf "%-26s %-28s %3d of %d%s\n", titles[row], tags_in(row), passed[row], total[row],
             remark_on(row)
+        in_rows += total[row]
+    }
+    if (all_passing > in_rows) {
+        printf "%-55s %3d of %d\n", "Other tests, such as edge cases and random runs",
+            all_passing - in_rows, all_passing - in_rows
     }
     print ""
 }
