@@ -9,7 +9,9 @@ set -eu
 raftd=$1
 shift
 DEBUGINFOD_URLS= # gdb must not download anything
-export DEBUGINFOD_URLS
+SHELL=/bin/sh    # a debugger starts the program through it, and not every shell works
+export DEBUGINFOD_URLS SHELL
+unset PYTHONHOME # the debugger has its own Python
 
 has() { command -v "$1" >/dev/null 2>&1; }
 die() {
@@ -30,7 +32,7 @@ esac
 for program in "${DEBUGGER:-gdb}" curl; do
     has "$program" || die "this needs $program: install it with your package manager"
 done
-DEBUGGER=$(SHELL=/bin/sh sh cmd/raftlab/step/find_debugger.sh "$raftd")
+DEBUGGER=$(sh cmd/raftlab/step/find_debugger.sh "$raftd")
 
 # Prints nothing more if the server ends without responding, as it does on `quit`.
 send_write() { # address
@@ -77,7 +79,7 @@ flags="$flags --request-timeout 600000 --bootstrap '$work/data'"
 hint='Try: tbreak submit_command, continue, bt. See Debug the leader in docs/tour.md.'
 
 if [ "$DEBUGGER" = gdb ]; then
-    exec env SHELL=/bin/sh gdb -q -x docs/raft.gdb -ex 'set print thread-events off' \
+    exec gdb -q -x docs/raft.gdb -ex 'set startup-with-shell on' -ex 'set print thread-events off' \
         -ex 'break callbacks.c:begin_request' -ex "run $flags </dev/null 2>'$work/log'" \
         -ex "echo \\n$hint\\n" "$@" "$raftd"
 fi
