@@ -28,6 +28,17 @@ function rule_of(test)
     return tag_of[substr(test, 1, RLENGTH)]
 }
 
+# Returns the figure or section of a place: "Section 5.4.1" for Sec541 and for Sec541:UP.1.
+function place_in_words(where)
+{
+    sub(/:.*/, "", where)
+    if (sub(/^Sec/, "", where)) {
+        gsub(/[0-9]/, ".&", where)
+        return "Section " substr(where, 2)
+    }
+    return where ~ /^Fig/ ? "Figure " substr(where, 4) : "Dissertation, section " substr(where, 2)
+}
+
 # Prints text wrapped at 80 columns. The first line starts with head, the others with margin.
 # Returns the number of lines.
 function wrap(head, margin, text,    words, count, i, line, breaks)

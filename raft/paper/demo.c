@@ -4,8 +4,10 @@
  * it with `make paper`, which in the folder of lab 0 runs the student's code.
  *
  * The script at the end decides which timer fires and which server is cut off,
- * so every run is the same. Change it, and see what the servers do. */
+ * so every run is the same. Change it, and see what the servers do. Given
+ * a section's number, as by `make step`, it narrates only that section. */
 #include <stdio.h>
+#include <string.h>
 
 #include "paper.h"
 #include "print.h"
@@ -21,6 +23,15 @@ static int shut_down; /* the set of servers that are gone for good */
 
 /* ---- Narration ----------------------------------------------------------- */
 
+static bool is_quiet;
+
+static void say(const char *line)
+{
+    if (!is_quiet) {
+        puts(line);
+    }
+}
+
 /* Prints a server's new role, and what it has appended and committed as leader,
  * since the last call. */
 static void print_news(const struct server *s)
@@ -28,6 +39,10 @@ static void print_news(const struct server *s)
     static struct server printed[SERVERS + 1];
     struct server *before = &printed[s->id];
 
+    if (is_quiet) {
+        *before = *s;
+        return;
+    }
     if (s->role != before->role ||
         (s->role == CANDIDATE && s->current_term != before->current_term)) {
         printf("  S%d becomes %s in term %d\n", s->id, name_of_role(s->role),
@@ -52,7 +67,7 @@ static void print_if_notable(const struct message *m)
     const bool confirms_read = m->type == APPEND_ENTRIES_REPLY &&
                                m->round > servers[m->to].acked_round[m->from];
 
-    if (m->type == INSTALL_SNAPSHOT || confirms_read) {
+    if (!is_quiet && (m->type == INSTALL_SNAPSHOT || confirms_read)) {
         printf("  ");
         print_rpc(m);
     }
@@ -60,6 +75,9 @@ static void print_if_notable(const struct message *m)
 
 static void print_servers(void)
 {
+    if (is_quiet) {
+        return;
+    }
     printf("\n");
     for (int id = 1; id <= SERVERS; id++) {
         if (!(shut_down & SERVER(id))) {
@@ -108,8 +126,10 @@ void restore_state(const struct server *s, int state)
 void respond(const struct server *s, int client, int serial, int response)
 {
     print_news(s);
-    printf("  S%d -> client %d, serial number %d: x=%d\n", s->id, client,
-           serial, response);
+    if (!is_quiet) {
+        printf("  S%d -> client %d, serial number %d: x=%d\n", s->id, client,
+               serial, response);
+    }
 }
 
 /* ---- The script ---------------------------------------------------------- */
@@ -174,29 +194,29 @@ static void run_election(int candidate)
 
 static void show_membership_change(void)
 {
-    puts("Section 6: cluster membership changes\n");
-    puts("1. S1 is elected in C_old = {S1,S2,S3}. (Section 8 adds the no-op.)");
-    puts("   It is asked to change the cluster to C_new = {S3,S4,S5}.");
-    puts("   S4 and S5 first catch up, as non-voting members.");
+    say("Section 6: cluster membership changes\n");
+    say("1. S1 is elected in C_old = {S1,S2,S3}. (Section 8 adds the no-op.)");
+    say("   It is asked to change the cluster to C_new = {S3,S4,S5}.");
+    say("   S4 and S5 first catch up, as non-voting members.");
     run_election(1);
     on_change_request(&servers[1], SERVER(3) | SERVER(4) | SERVER(5));
     catch_up(&servers[1]);
     print_servers();
 
-    puts("2. Joint consensus. S4 and S5 are cut off. All of C_old stores");
-    puts("   C_old,new, but a majority of C_new must too before it commits.");
+    say("2. Joint consensus. S4 and S5 are cut off. All of C_old stores");
+    say("   C_old,new, but a majority of C_new must too before it commits.");
     cut_off = SERVER(4) | SERVER(5);
     settle();
     print_servers();
 
-    puts("3. S4 and S5 return, so C_old,new commits, and C_new follows.");
-    puts("   S1 is not in C_new, and steps down once that is committed.");
+    say("3. S4 and S5 return, so C_old,new commits, and C_new follows.");
+    say("   S1 is not in C_new, and steps down once that is committed.");
     cut_off = 0;
     settle();
     print_servers();
 
-    puts("4. S3 is elected. S2 never received C_new, and keeps timing out.");
-    puts("   C_new has a leader, so it ignores S2 and its higher term.");
+    say("4. S3 is elected. S2 never received C_new, and keeps timing out.");
+    say("   C_new has a leader, so it ignores S2 and its higher term.");
     run_election(3);
     on_election_timeout(&servers[2]);
     on_election_timeout(&servers[2]);
@@ -206,9 +226,9 @@ static void show_membership_change(void)
 
 static void show_snapshots(void)
 {
-    puts("Section 7: log compaction\n");
-    puts("5. S1 and S2 are shut down, and S5 is cut off. Two clients write.");
-    puts("   S3 then replaces its log with a snapshot.");
+    say("Section 7: log compaction\n");
+    say("5. S1 and S2 are shut down, and S5 is cut off. Two clients write.");
+    say("   S3 then replaces its log with a snapshot.");
     shut_down = SERVER(1) | SERVER(2);
     cut_off = SERVER(5);
     on_client_write(&servers[3], 1, 1, 5);
@@ -218,7 +238,7 @@ static void show_snapshots(void)
     take_snapshot(&servers[3]);
     print_servers();
 
-    puts("6. S5 returns, and needs entries that S3 has discarded.");
+    say("6. S5 returns, and needs entries that S3 has discarded.");
     cut_off = 0;
     settle();
     print_servers();
@@ -226,31 +246,31 @@ static void show_snapshots(void)
 
 static void show_clients(void)
 {
-    puts("Section 8: client interaction\n");
-    puts("7. S3 is cut off, and S5 is elected. By committing a no-op, it");
-    puts("   learns that all the entries before it are committed.");
+    say("Section 8: client interaction\n");
+    say("7. S3 is cut off, and S5 is elected. By committing a no-op, it");
+    say("   learns that all the entries before it are committed.");
     cut_off = SERVER(3);
     run_election(5);
     print_servers();
 
-    puts("8. A retry. The response to client 1 in step 5 was lost, so it");
-    puts("   sends x+=5 again. S5 has its session from the snapshot, and");
-    puts("   repeats the original response. x stays 15.");
+    say("8. A retry. The response to client 1 in step 5 was lost, so it");
+    say("   sends x+=5 again. S5 has its session from the snapshot, and");
+    say("   repeats the original response. x stays 15.");
     on_client_write(&servers[5], 1, 1, 5);
     settle();
     print_servers();
 
-    puts("9. A read. Client 2 adds 1, and then asks S5 for x. S5 answers");
-    puts("   once a majority has accepted a new round of heartbeats.");
+    say("9. A read. Client 2 adds 1, and then asks S5 for x. S5 answers");
+    say("   once a majority has accepted a new round of heartbeats.");
     on_client_write(&servers[5], 2, 2, 1);
     settle();
     on_client_read(&servers[5], 2, 3);
     settle();
     print_servers();
 
-    puts("10. Client 1 asks S3, which still believes that it leads. Its x=15");
-    puts("    is stale, but it never answers: when the network heals, its");
-    puts("    heartbeats are rejected.");
+    say("10. Client 1 asks S3, which still believes that it leads. Its x=15");
+    say("    is stale, but it never answers: when the network heals, its");
+    say("    heartbeats are rejected.");
     on_client_read(&servers[3], 1, 2);
     settle();
     cut_off = 0;
@@ -261,16 +281,21 @@ static void show_clients(void)
     print_servers();
 }
 
-int main(void)
+int main(int argc, char **argv)
 {
+    const char *sections = argc > 1 ? argv[1] : "678";
+
     for (int id = 1; id <= SERVERS; id++) {
         servers[id].id = id;
         servers[id].server_count = 3;
         load_snapshot(&servers[id]);
     }
-    puts("The state machine is a number x, and each command adds to it.\n");
+    say("The state machine is a number x, and each command adds to it.\n");
+    is_quiet = strchr(sections, '6') == NULL;
     show_membership_change();
+    is_quiet = strchr(sections, '7') == NULL;
     show_snapshots();
+    is_quiet = strchr(sections, '8') == NULL;
     show_clients();
     return 0;
 }

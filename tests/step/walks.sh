@@ -24,6 +24,9 @@ for debugger in "${debuggers[@]}"; do
         while [[ -n $name ]]; do
             debug "$name" "${twelve_times[@]}"
             reaches_its_end "$name"
+            assert_equal "stops of $name without a place in the paper ($DEBUGGER)" \
+                "$(grep -E '^(\(lldb\) +# )?[A-Z]+_[0-9A-Z]+: ' <<<"$seen" || true)" ''
+            [[ $name != paper/[78] ]] || lacks "$name" '^Section 6'
             followed=$((followed + 1))
             name=$(sed -n 's/^[^"]*The next walk: make step TEST=//p' <<<"$seen")
         done
@@ -40,6 +43,15 @@ for debugger in "${debuggers[@]}"; do
 done
 
 use_debugger "${debuggers[0]}"
+debug 5.4.2 continue continue continue
+shows "Figure 8(c) and (d)" 'CM_1 (Section 5.4.2): ' 'LDR_1 (Figure 2, Leaders): ' \
+    'AE_3 (Figure 2, AppendEntries): '
+debug 8 continue continue continue 'print *m'
+shows "an acknowledgement" '[4 of 6]' 'success = true'
+debug 5.4
+shows "section 5.4" 'UP_1 (Section 5.4.1): ' 'make step TEST=5.4.2'
+debug MB_2
+shows "a rule of our own" 'Stopping at rule MB_2: ' 'Not in the paper'
 RULE=AE_3 debug 5.3
 shows "a section with RULE= is no walk" fig7-all 'Stopping at rule AE_3'
 finish

@@ -22,7 +22,7 @@ write_walk() { # number of stops, warning to repeat at each
         number=$((number + 1))
         caption=$({
             echo "[$number of $1] $server ${caption% Next: *}"
-            echo "$tag: $(rule_text)"
+            rule_text
             [[ -z $2 ]] || echo "$2"
             ((number > 1)) || echo "Each stop is just before its line runs." \
                 "Type continue for the next, or pservers to see all servers."
