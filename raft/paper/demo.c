@@ -7,7 +7,6 @@
  * so every run is the same. Change it, and see what the servers do. Given
  * a section's number, as by `make step`, it narrates only that section. */
 #include <stdio.h>
-#include <string.h>
 
 #include "paper.h"
 #include "print.h"
@@ -283,7 +282,7 @@ static void show_clients(void)
 
 int main(int argc, char **argv)
 {
-    const char *sections = argc > 1 ? argv[1] : "678";
+    const bool tells_all = argc < 2;
 
     for (int id = 1; id <= SERVERS; id++) {
         servers[id].id = id;
@@ -291,11 +290,11 @@ int main(int argc, char **argv)
         load_snapshot(&servers[id]);
     }
     say("The state machine is a number x, and each command adds to it.\n");
-    is_quiet = strchr(sections, '6') == NULL;
+    is_quiet = !tells_all && argv[1][0] != '6';
     show_membership_change();
-    is_quiet = strchr(sections, '7') == NULL;
+    is_quiet = !tells_all && argv[1][0] != '7';
     show_snapshots();
-    is_quiet = strchr(sections, '8') == NULL;
+    is_quiet = !tells_all && argv[1][0] != '8';
     show_clients();
     return 0;
 }
