@@ -40,7 +40,8 @@ static bool has_later_entries(const struct storage *s)
  * index proves nothing, because the original may have been overwritten since.
  *
  * A record's `durable` is the offset of its batch. That never decreases, and
- * tells us where to look for the original. */
+ * tells us where to look for the original. If that is destroyed too, the copy
+ * passes for it. */
 static bool is_copy(const struct segment_reader *reader,
                     const struct record *record)
 {
@@ -81,6 +82,8 @@ bool segment_reader_find_next(struct segment_reader *reader,
 bool wal_skip_covered_damage(struct storage *s, struct segment_reader *reader,
                              struct record *record)
 {
+    static const char covered[] =
+        "corrupt log record, which the snapshot or a later record replaces";
     struct segment_reader ahead = *reader;
     struct storage_error damage;
 
@@ -92,12 +95,13 @@ bool wal_skip_covered_damage(struct storage *s, struct segment_reader *reader,
         if (record->type == RECORD_ENTRY && record->index > 0 &&
             record->index <= s->snapshot.last_index + 1) {
             (void)fail_corrupt(&damage, &s->disk, reader->file.name, reader->at,
-                               "corrupt log record, which the snapshot or a "
-                               "later record replaces");
+                               covered);
             s->writer.loaded.first_index = record->index;
             s->writer.loaded.count = 0;
             reader->at = ahead.at;
-            return rescue_skip(s, &damage) == 0;
+            /* Report only the first, to leave room for harmful damage. */
+            return strstr(s->skipped, covered) != NULL ||
+                   rescue_skip(s, &damage) == 0;
         }
         ahead.at += (uint32_t)record_bytes(record->length);
     }

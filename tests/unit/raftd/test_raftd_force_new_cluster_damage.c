@@ -294,3 +294,19 @@ TEST(recovery_keeps_the_promised_entries_of_several_segments)
         assert_string_not_equal(places[STEP_COUNT - 1].file, "log-00000001");
     }
 }
+
+TEST(report_names_only_the_first_harmless_damage_and_then_the_harmful_one)
+{
+    const size_t last = STEP_COUNT - 1, damaged[] = {1, 4, last};
+    struct recovery_fixture f;
+
+    write_log(&f, 16384);
+    recovery_add_snapshot(&f, LAST_INDEX - 2, 5);
+    for (size_t i = 0; i < T_COUNT(damaged); i++) {
+        fault_files_flip(f.disk, "log-00000001", places[damaged[i]].offset, 1);
+    }
+    assert_int_equal(recovery_run(&f, true), 0);
+    check_report(&f, &places[last], places[last].offset, LAST_INDEX - 1, 1);
+    assert_null(strstr(strstr(f.report, "replaces") + 1, "replaces"));
+    recovery_destroy(&f);
+}
