@@ -167,8 +167,8 @@ struct request_params {
     enum request_change_kind change;
     const struct request_member *members;
     size_t member_count;
-    /* Change the membership even if the leader cannot reach a majority of the
-     * resulting configuration. */
+    /* Change the membership even if the resulting configuration would have no
+     * working majority. */
     bool force;
     /* True if this addition or removal of one server stands for a whole list.
      * Like a list, it does not wait for another server to catch up. */

@@ -51,6 +51,7 @@ struct member_progress {
     raft_index match_index;
     uint64_t snapshot_bytes; /* of the snapshot that it is receiving */
     uint64_t advanced_ns;    /* when either number last grew */
+    unsigned snapshot_restarts;
 };
 
 struct changes {
@@ -84,7 +85,7 @@ struct changes {
      * many fsyncs, so it may use all the time that the request has left. */
     uint64_t switch_deadline_ns;
     /* The membership change fails if a majority of the new configuration is
-     * still unreachable at this time. */
+     * still missing at this time, unless its members are making progress. */
     uint64_t quorum_deadline_ns;
     /* The leader's last index when the change began. A member counts toward
      * that majority once it has stored this entry. */

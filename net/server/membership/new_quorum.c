@@ -20,7 +20,7 @@
 
 enum member_state {
     MEMBER_WORKS,
-    MEMBER_AWAITED, /* connected, and may yet catch up */
+    MEMBER_AWAITED, /* may yet catch up */
     MEMBER_STALLED, /* connected, but without progress for WAIT_NS */
     MEMBER_UNREACHABLE,
     MEMBER_STATE_COUNT
@@ -68,12 +68,16 @@ void new_quorum_on_reply(struct server *server,
     progress->has_replied = true;
     if (reply->type == RAFT_INSTALL_SNAPSHOT_RESULT) {
         progress->snapshot_bytes = reply->install_snapshot_result.bytes_stored;
+        progress->snapshot_restarts +=
+            progress->snapshot_bytes < before.snapshot_bytes;
     } else if (reply->append_entries_result.success) {
         progress->match_index = raft_max(
             before.match_index, reply->append_entries_result.match_index);
     }
+    /* A member that cannot save a snapshot receives it again and again. */
     if (progress->match_index > before.match_index ||
-        progress->snapshot_bytes > before.snapshot_bytes) {
+        (progress->snapshot_bytes > before.snapshot_bytes &&
+         progress->snapshot_restarts <= 1)) {
         progress->advanced_ns = net_clock_ns();
     }
 }
@@ -88,10 +92,13 @@ static enum member_state state_of(const struct server *server,
     if (slot < 0) {
         return MEMBER_WORKS; /* it must catch up before it gets a vote */
     }
-    if (id != status->id && net_protocol_version_of(server->net, id) == 0) {
-        return MEMBER_UNREACHABLE;
-    }
     const struct member_progress *progress = &c->progress[slot];
+    const bool has_time = net_clock_ns() - progress->advanced_ns <= WAIT_NS;
+
+    if (id != status->id && net_protocol_version_of(server->net, id) == 0) {
+        return progress->has_replied && has_time ? MEMBER_AWAITED
+                                                 : MEMBER_UNREACHABLE;
+    }
     const bool is_up_to_date =
         id == status->id ? status->durable_index >= c->needed_index &&
                                !server->status.directory_is_gone
@@ -104,8 +111,7 @@ static enum member_state state_of(const struct server *server,
         request_params_of(c->request)->change == REQUEST_MEMBERS_ADD) {
         return MEMBER_WORKS;
     }
-    return net_clock_ns() - progress->advanced_ns <= WAIT_NS ? MEMBER_AWAITED
-                                                             : MEMBER_STALLED;
+    return has_time ? MEMBER_AWAITED : MEMBER_STALLED;
 }
 
 static void add_to_group(const struct server *server, struct group *group,
