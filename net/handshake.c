@@ -105,6 +105,12 @@ static void close_older(struct net *net, const struct net_connection *newest)
     }
 }
 
+bool net_is_own_hello(const struct net *net, const struct net_hello *hello)
+{
+    return hello->server_id == net->self.server_id &&
+           strcmp(hello->raft_address, net->self.raft_address) == 0;
+}
+
 /* Records the sender's HELLO and replies with ours, even if we reject the
  * sender. `rejection` is the reason for rejecting it, or NULL. */
 static const char *reply_to_hello(struct net *net,
@@ -128,7 +134,7 @@ static const char *reply_to_hello(struct net *net,
         close_older(net, connection);
     }
     const char *const reason = net_connection_send_hello(net, connection, id);
-    if (reason == NULL && id != net->self.server_id &&
+    if (reason == NULL && !net_is_own_hello(net, &frame->hello) &&
         net->events.hello_received != NULL) {
         net->events.hello_received(net->events.self, &connection->hello);
     }

@@ -52,14 +52,12 @@ static const char *find_copy(const struct join_client *self, const cJSON *json)
     {
         const char *const id = json_get_string(member, "id");
         const char *const http = json_get_string(member, "http");
-        const cJSON *const lag =
-            cJSON_GetObjectItemCaseSensitive(member, "lag");
         uint64_t server_id;
 
         if (id != NULL && cluster_parse_id(id, &server_id) &&
             server_id == self->server_id && http != NULL && *http != '\0' &&
             strcmp(http, self->http_address) != 0 &&
-            (is_searching || cJSON_IsNumber(lag))) {
+            (is_searching || json_get_string(member, "lag") != NULL)) {
             return http;
         }
     }

@@ -119,12 +119,16 @@ only_one_serves() { # sets stays
     done
     ((count == 2)) && is_ready "$stays"
 }
-for flags in "-join ${http[1]},${http[2]},${http[3]}" "--peers $peers"; do
+restore_and_copy() {
+    local i
     restore 1
     for i in 2 3; do
         rm -rf "${directory[i]}"
         cp -Rp "${directory[1]}" "${directory[i]}"
     done
+}
+for flags in "-join ${http[1]},${http[2]},${http[3]}" "--peers $peers"; do
+    restore_and_copy
     for i in 1 2 3; do
         # shellcheck disable=SC2086 # two words
         start_restored "$i" $flags
@@ -136,5 +140,23 @@ for flags in "-join ${http[1]},${http[2]},${http[3]}" "--peers $peers"; do
     assert_equal "$flags: a write to another copy" "$status" 503
     for i in 1 2 3; do kill_node "$i"; done
 done
+
+# The original does not search, so it wins. No copy may take over when it stops.
+restore_and_copy
+start_restored 1
+wait_until 20 is_ready 1 || fail "the original does not serve"
+for i in 2 3; do start_restored "$i" -join "${http[1]},${http[2]},${http[3]}"; done
+wait_until 20 only_one_serves || fail "a copy serves beside an original that does not search"
+kill_node 1
+sleep 2 # the copies search once a second
+{ is_refusing 2 && is_refusing 3; } || fail "a copy takes over from the original"
+for i in 2 3; do kill_node "$i"; done
+
+# Only the winner knows the other's address, and its connection must tell the loser.
+restore_and_copy
+pick_free_port
+start_restored 1 -join "${http[2]}"
+start_restored 2 -join "$host:$port"
+wait_until 20 is_refusing 2 || fail "a copy does not learn of the one that contacts it"
 
 finish
