@@ -38,9 +38,9 @@ cluster down
 # ---- Without a majority, nothing may be replaced or deleted --------------------
 rm -r "$CLUSTER_DIR"/node[23]
 bash cmd/raftd/cluster.sh run >"$work/said" 2>&1 &
-wait_until 10 grep -qs 'Keep the remaining data' "$work/said" || fail "run: $(<"$work/said")"
+wait_until 10 grep -qs 'node3 has lost its data' "$work/said" || fail "run: $(<"$work/said")"
 echo '1 ' >"$CLUSTER_DIR/settings" # as release 0.9.0 wrote it
-expect_up "two wiped servers" '1:*node2 has lost*node3 has lost*Keep the remaining data*recovery.md*'
+expect_up "two wiped servers" '1:*node2 has lost*node3 has lost*recovery.md*'
 [[ $output$(<"$work/said") != *'member remove'* ]] || fail "unsafe advice: $output"
 cluster down
 wait_for_exit $! || fail "make cluster does not exit"
@@ -62,7 +62,7 @@ NODES=2 CLUSTER_DIR=$work/two
 expect_up "two servers" '0:*'
 cluster down
 rm -r "$CLUSTER_DIR/node1"
-expect_up "one wiped server of two" '1:*node1 has lost*new member?cluster: replacing a member requires*'
+expect_up "one wiped server of two" '1:*node1 has lost*new member; see docs/recovery.md?cluster: the cluster did not*'
 cluster down
 
 NODES=1 CLUSTER_DIR=$work/one
