@@ -252,7 +252,7 @@ static void show_clients(void)
     run_election(5);
     print_servers();
 
-    say("8. A retry. The response to client 1 in step 5 was lost, so it");
+    say("8. A retry. The response to client 1's write was lost, so it");
     say("   sends x+=5 again. S5 has its session from the snapshot, and");
     say("   repeats the original response. x stays 15.");
     on_client_write(&servers[5], 1, 1, 5);

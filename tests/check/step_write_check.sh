@@ -24,7 +24,8 @@ start_session() { # method, commands
     done
     : >"$work/session"
     set -m
-    METHOD=$1 RAFTD_SECRETS=$work/missing sh cmd/raftlab/step_write.sh "$work/raftd" \
+    METHOD=$1 RAFTD_SECRETS=$work/missing SHELL=/bin/false PYTHONHOME=/nonexistent \
+        sh cmd/raftlab/step_write.sh "$work/raftd" \
         "${arguments[@]}" <"$work/keyboard" >>"$work/session" 2>&1 &
     session=$!
     set +m

@@ -90,7 +90,8 @@ FNR == 1 { in_test = 0 }
 
 # The copy for a bug hunt lacks the files of some walks.
 FILENAME ~ /walks\.txt$/ {
-    if (sub(/^== /, "") && split($0, field, / *[|] */) && is_wanted_topic(" " field[2] " ") &&
+    if (sub(/^== /, "") && split($0, field, / *[|] */) &&
+        (is_wanted_topic(" " field[2] " ") || field[2] == topic) &&
         field[1] == (wanted_kind == "" ? "scenario" : wanted_kind) && (getline < field[3]) > 0) {
         walk = field[1] " " field[4] " " field[3] " 0 - " FNR
         exit
