@@ -69,6 +69,7 @@ void new_quorum_on_reply(struct server *server,
     if (reply->type == RAFT_INSTALL_SNAPSHOT_RESULT) {
         progress->snapshot_bytes = reply->install_snapshot_result.bytes_stored;
         progress->snapshot_restarts +=
+            !reply->install_snapshot_result.installed &&
             progress->snapshot_bytes < before.snapshot_bytes;
     } else if (reply->append_entries_result.success) {
         progress->match_index = raft_max(
