@@ -12,10 +12,16 @@ unset SLOW ALSO_BASE RAFTD_SECRETS
 for i in 1 2 3; do http[i]=$host:$((HTTP_BASE + i - 1)); done
 stop_all_processes() { cluster down; }
 expect_up() { cluster up && assert_matches "$1" "$exit_code:$output" "$2"; }
+is_down() { cluster status && [[ $output == *' - down '* ]] && ! (: <"/dev/tcp/$host/$HTTP_BASE") 2>/dev/null; }
+crash_node1() {
+    kill -KILL "$(<"$CLUSTER_DIR/node1.pid")"
+    wait_until 10 is_down || fail "the server survives SIGKILL"
+}
 secrets="$work/my secrets"
 "$RAFTD" --new-secrets >"$secrets"
 
-RAFTD_SECRETS=$secrets.typo expect_up "a mistyped path" '1:*has exited*'
+RAFTD_SECRETS=$secrets.typo expect_up "a mistyped path" '1:*cannot read RAFTD_SECRETS*has exited*'
+[[ $output != *awk:* ]] || fail "awk complains: $output"
 [[ ! -e $CLUSTER_DIR/settings ]] || fail "settings that no server accepted are saved"
 RAFTD_SECRETS=$secrets expect_up "a new cluster" '0:*'
 wait_until 10 raftctl --server "${http[1]}" --secrets "$secrets" put mine kept
@@ -58,6 +64,20 @@ expect_up "two deleted directories" '1:*no data directory for node2 node3; see d
 assert_equal "other advice" "$(grep -E '^cluster:.*(kill|majority)' <<<"$output" || true)" ''
 cluster down
 
+# A removed server does not count, even while the only member is starting.
+NODES=2 CLUSTER_DIR=$work/removed
+expect_up "a cluster that will shrink" '0:*'
+removes_node2() {
+    raftctl --server "${http[1]}" --yes member remove node2 >/dev/null || true
+    has_members 1 1
+}
+wait_until 10 removes_node2 || fail "node2 cannot be removed"
+delete_directory 2
+expect_up "a removed server without a directory" '0:*'
+crash_node1
+expect_up "a restart beside that server" '0:*'
+cluster down
+
 NODES=2 CLUSTER_DIR=$work/two
 expect_up "two servers" '0:*'
 cluster down
@@ -67,9 +87,7 @@ cluster down
 
 NODES=1 CLUSTER_DIR=$work/one
 RAFTD_SECRETS=$secrets expect_up "one server" '0:*'
-kill -KILL "$(<"$CLUSTER_DIR/node1.pid")"
-is_down() { cluster status && [[ $output == *' - down '* ]] && ! (: <"/dev/tcp/$host/$HTTP_BASE") 2>/dev/null; }
-wait_until 10 is_down || fail "the server survives SIGKILL"
+crash_node1
 RAFTD_LOG_LEVEL=typo expect_up "a failed restart" '1:*node1 has exited*'
 RAFTD_SECRETS=$secrets.typo expect_up "a restart with a mistyped path" '1:*node1 has exited*'
 expect_up "a cluster whose servers have all crashed" '0:*keeping RAFTD_SECRETS*'
