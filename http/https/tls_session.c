@@ -276,11 +276,15 @@ static bool expect_host(SSL *ssl, const char *host)
     if (*host == '\0' || *host == '.') {
         return false;
     }
-    return X509_VERIFY_PARAM_set1_ip_asc(names, host) ||
-           (X509_VERIFY_PARAM_set1_host(names, host, tls_name_length(host)) &&
-            X509_VERIFY_PARAM_add1_host(names, host, 0) &&
-            SSL_set_tlsext_host_name(ssl,
-                                     X509_VERIFY_PARAM_get0_host(names, 0)));
+    if (X509_VERIFY_PARAM_set1_ip_asc(names, host)) {
+        return true;
+    }
+    if (!X509_VERIFY_PARAM_set1_host(names, host, tls_name_length(host))) {
+        return false;
+    }
+    /* Also accept the name with its final dot, which OpenSSL 4 refuses. */
+    (void)X509_VERIFY_PARAM_add1_host(names, host, 0);
+    return SSL_set_tlsext_host_name(ssl, X509_VERIFY_PARAM_get0_host(names, 0));
 }
 
 struct tls_session *tls_session_open(SSL_CTX *context, int fd, const char *host)

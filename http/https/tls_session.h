@@ -23,7 +23,7 @@ struct tls_session *tls_session_open(SSL_CTX *context, int fd,
                                      const char *host);
 
 /* Returns the length of `host` without the final dot of an absolute DNS name.
- * A certificate may list the name with or without that dot. */
+ * Before OpenSSL 4, a certificate may also list the name with that dot. */
 size_t tls_name_length(const char *host);
 
 /* Describes the oldest error in this thread's OpenSSL error queue. The result
