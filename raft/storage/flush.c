@@ -28,7 +28,11 @@ int flush_directory(int directory)
 #else
 int flush_file(int file)
 {
-    return fdatasync(file);
+    if (fdatasync(file) == 0) {
+        return 0;
+    }
+    /* POSIX lets fdatasync() refuse a read-only descriptor, but not fsync(). */
+    return errno == EBADF ? fsync(file) : -1;
 }
 
 int flush_directory(int directory)

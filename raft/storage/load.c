@@ -64,7 +64,13 @@ static int load_log(struct storage *s, struct storage_error *error)
         check_not_all_lost(s, error) != 0) {
         return refill_wait(s, error);
     }
-    if (sync_loaded_files(s, error) != 0) {
+    /* A server that is just joining has no data to lose, and its leader does
+     * not wait long. A restored server has only a snapshot. */
+    const bool has_data = s->writer.current_term > 0 ||
+                          s->writer.next_index > 1 ||
+                          s->snapshot.last_index > 0;
+
+    if (has_data && sync_loaded_files(s, error) != 0) {
         return -1;
     }
     refill_note_loaded(s);
