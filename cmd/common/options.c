@@ -269,21 +269,38 @@ static void report_unknown(const struct option_program *program,
              nearest != NULL ? nearest : "", nearest != NULL ? "?" : "");
 }
 
-/* Looks up the option for an argument such as "--name" or "-name=value".
- * Returns NULL, after printing an error, if there is no such option. */
+/* Copies the name from an argument such as "--name" or "-name=value". */
+static void copy_flag_name(char name[NAME_BYTES], const char *typed)
+{
+    snprintf(name, NAME_BYTES, "%s", typed + (typed[1] == '-' ? 2 : 1));
+    name[strcspn(name, "=")] = '\0';
+}
+
+/* Looks up the option for such an argument. Returns NULL, after printing an
+ * error, if there is no such option. */
 static const struct option_spec *
 lookup_flag(const struct option_program *program, const char *typed, FILE *err)
 {
-    const char *text = typed + (typed[1] == '-' ? 2 : 1);
     char name[NAME_BYTES];
 
-    snprintf(name, sizeof(name), "%s", text);
-    name[strcspn(name, "=")] = '\0';
+    copy_flag_name(name, typed);
     const struct option_spec *spec = options_find(program, name);
     if (spec == NULL) {
         report_unknown(program, name, typed, err);
     }
     return spec;
+}
+
+/* Returns true if an argument may be the value of the flag before it. */
+static bool may_be_value(const struct option_program *program, const char *text)
+{
+    char name[NAME_BYTES];
+
+    if (!program->rejects_flag_as_value || *text != '-') {
+        return true;
+    }
+    copy_flag_name(name, text);
+    return options_find(program, name) == NULL;
 }
 
 /* Returns true if `text` is a word such as "true" or "false". Used to catch the
@@ -344,7 +361,7 @@ static bool parse_flag(const struct option_program *program, int argc,
                 "--%s %s: this flag takes its value after '=', as in --%s=%s",
                 spec->name, argv[*at + 1], spec->name, argv[*at + 1]);
         }
-    } else if (*at + 1 < argc) {
+    } else if (*at + 1 < argc && may_be_value(program, argv[*at + 1])) {
         value = argv[++*at];
     } else {
         return complain(program, err, "--%s needs a value: --%s %s", spec->name,

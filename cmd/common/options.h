@@ -94,6 +94,9 @@ struct option_program {
     char *ignored;
     size_t ignored_bytes;
     size_t positional_max;
+    /* If true, one of the program's flags is a value only after '='. That
+     * catches the missing value in `--id $UNSET --peers A,B,C`. */
+    bool rejects_flag_as_value;
 };
 
 enum options_result {
