@@ -64,6 +64,21 @@ static const char *find_copy(const struct join_client *self, const cJSON *json)
     return NULL;
 }
 
+/* Returns true if a response from our own cluster id comes from a copy that is
+ * only being tried out: it is alone, does not search, and is not named by our
+ * flags. It contacted us because its configuration still has our address, which
+ * is `raft` in the response. */
+static bool is_trial(const struct join_client *self, const cJSON *json,
+                     const char *raft)
+{
+    const cJSON *members = cJSON_GetObjectItemCaseSensitive(json, "members");
+
+    return cJSON_GetArraySize(members) == 1 &&
+           json_get_string(json, "copy") == NULL &&
+           !join_client_may_be_listed(self) &&
+           endpoint_equal(raft, self->raft_address);
+}
+
 /* Parses a peer's response to GET /cluster. Returns true if the peer's cluster
  * is a clone of ours. Returns false for an invalid response. */
 static bool read_cluster(struct cluster_clone *cluster_clone,
@@ -86,7 +101,9 @@ static bool read_cluster(struct cluster_clone *cluster_clone,
                                                            : CLONE_WRITTEN;
     snprintf(cluster_clone->raft, sizeof cluster_clone->raft, "%s", raft);
     const char *const twin =
-        cluster_clone->cluster_id == ours ? find_copy(self, json) : NULL;
+        cluster_clone->cluster_id == ours && !is_trial(self, json, raft)
+            ? find_copy(self, json)
+            : NULL;
 
     if (twin != NULL) {
         /* Copies are ranked by this address, so all must see the same one. */

@@ -159,4 +159,22 @@ start_restored 1 -join "${http[2]}"
 start_restored 2 -join "$host:$port"
 wait_until 20 is_refusing 2 || fail "a copy does not learn of the one that contacts it"
 
+# A copy that does not search stops the original only if the original's flags name it.
+for i in 1 2; do kill_node "$i"; done
+for flags in "-join ${http[3]}" "-join ${http[3]},${http[2]}" "--peers $peers"; do
+    restore_and_copy
+    # shellcheck disable=SC2086 # two words
+    start_restored 1 $flags
+    wait_until 20 is_ready 1 || fail "$flags: the original does not serve"
+    start_restored 2
+    wait_until 20 is_ready 2 || fail "$flags: the copy does not serve"
+    if [[ $flags == "-join ${http[3]}" ]]; then
+        sleep 3 # the original searches once a second
+        ! is_refusing 1 || fail "trying out a copy stops the original"
+    else
+        wait_until 20 is_refusing 1 || fail "$flags: the original serves beside its copy"
+    fi
+    for i in 1 2; do kill_node "$i"; done
+done
+
 finish
