@@ -5,6 +5,8 @@
  */
 #include <stdatomic.h>
 #include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 
 #include "cmd/raftctl/ctl.h"
 #include "tests/t.h"
@@ -48,6 +50,16 @@ HTTP_TEST(gateway_error_of_a_proxy_is_not_taken_for_a_refusal, f)
         assert_int_equal(status_of(alone, &query), CTL_NO_LEADER);
         assert_int_equal(status_of(both, &change), CTL_OUTCOME_UNKNOWN);
     }
+    /* The proxy's page is not shown, even if the command prints text. */
+    const struct ctl_request get = {.line = "GET /key/k", .format = CTL_TEXT};
+    char error[CTL_ERROR_BYTES];
+    struct ctl lone = {
+        .servers = alone, .all_servers = alone, .error_text = error};
+
+    assert_int_equal(ctl_request(&lone, &get), CTL_NO_LEADER);
+    assert_non_null(strstr(error, "504: a proxy got no response"));
+    free(lone.text);
+
     /* The proxy's error must not hide a server's reason. */
     const struct ctl_request read = {.line = "GET /key/k"};
     struct ctl c = {.servers = both, .all_servers = both};
