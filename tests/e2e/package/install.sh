@@ -29,6 +29,7 @@ for program in raftd raftctl raftsim raftbench; do
     man -l --warnings=w "$root/usr/share/man/man1/$program.1" \
         >"$root/page" 2>"$root/warnings"
     "$root/usr/bin/$program" --help | sed 's/^usage://; s|PREFIX/|/usr/|g' >"$root/help"
+    echo /usr/share/doc/raftd/ >>"$root/help" # the page must also name the manual
     words "$root/page" >"$root/page.words"
     words "$root/help" | comm -23 - "$root/page.words" >>"$root/warnings"
     [ ! -s "$root/warnings" ] || {
@@ -83,6 +84,13 @@ installs_into() { # directory, make variables...
 }
 installs_into /opt/upper PREFIX=/opt/upper
 installs_into /opt/lower PREFIX=/opt/upper prefix=/opt/lower
+
+# Unlike bash, zsh and sh pass the ~ of PREFIX=~/.local on to make.
+HOME=$root/home make -s -o release install-library 'PREFIX=~/.local'
+grep -qx "libdir=$root/home/.local/lib" "$root/home/.local/lib/pkgconfig/raftreplica.pc" || {
+    echo "install: the pkg-config file does not expand ~"
+    exit 1
+}
 
 # Runs deps.sh as if by root on a system with the given package manager, and checks how
 # it calls that package manager. A fake package manager records its arguments. A fake
