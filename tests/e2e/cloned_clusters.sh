@@ -159,7 +159,7 @@ start_restored 1 -join "${http[2]}"
 start_restored 2 -join "$host:$port"
 wait_until 20 is_refusing 2 || fail "a copy does not learn of the one that contacts it"
 
-# A copy that does not search stops the original only if the original's flags name it.
+# A copy that does not search stops the original only with --peers, or if --join names it.
 for i in 1 2; do kill_node "$i"; done
 for flags in "-join ${http[3]}" "-join ${http[3]},${http[2]}" "--peers $peers"; do
     restore_and_copy
@@ -170,7 +170,8 @@ for flags in "-join ${http[3]}" "-join ${http[3]},${http[2]}" "--peers $peers"; 
     wait_until 20 is_ready 2 || fail "$flags: the copy does not serve"
     if [[ $flags == "-join ${http[3]}" ]]; then
         sleep 3 # the original searches once a second
-        ! is_refusing 1 || fail "trying out a copy stops the original"
+        write_own_name 1
+        assert_equal "a write to the original, beside a copy that is tried out" "$status" 200
     else
         wait_until 20 is_refusing 1 || fail "$flags: the original serves beside its copy"
     fi
