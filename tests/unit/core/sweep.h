@@ -12,7 +12,8 @@
  * functions with "any" in their names make their choices in this way.
  *
  * The first case that fails ends the test, and is printed as a text test
- * (tests/core/README.md). The server under test is S1.
+ * (tests/core/README.md). The server under test is S1. It has the options
+ * raft_options_paper, which turn off extensions such as PreVote.
  */
 #ifndef TESTS_UNIT_CORE_SWEEP_H
 #define TESTS_UNIT_CORE_SWEEP_H
@@ -88,7 +89,7 @@ struct log any_log(int max_term);
 /* Puts S1 into any small state with this role. Its disk is idle, and its timer
  * is lower than a reset could make it. Call this at most once in a test. */
 void given_any(enum raft_role role, int server_count);
-/* Returns any message from S2 that is consistent with the state `old`. */
+/* Returns any message from S2 whose log can exist beside that of `old`. */
 struct message any_message(enum raft_message_type type, enum terms terms);
 /* Returns the highest index up to which two logs are the same. */
 int same_through(const struct log *a, const struct log *b);
