@@ -40,20 +40,17 @@ function place_in_words(where)
 }
 
 # Prints text wrapped at 80 columns. The first line starts with head, the others with margin.
-# Returns the number of lines.
-function wrap(head, margin, text,    words, count, i, line, breaks)
+function wrap(head, margin, text,    words, count, i, line)
 {
     count = split(text, words, " ")
     line = head words[1]
     for (i = 2; i <= count; i++) {
         if (length(line " " words[i]) > 80) {
             print line
-            breaks++
             line = margin words[i]
         } else {
             line = line " " words[i]
         }
     }
     print line
-    return breaks + 1
 }
