@@ -14,7 +14,19 @@ reaches_its_end() { # description, earlier stops
     count=${stops##* }
     assert_equal "the stops of $1 ($DEBUGGER)" "$(cut -d ' ' -f 1 <<<"$stops" | xargs)" \
         "${2:-}$(seq 1 "${count:-1}" | xargs)"
+    assert_equal "rows at each stop of $1" "$(grep -c '^Entries are' <<<"$seen")" "$(grep -c . <<<"$stops")"
     lacks "$1" 'may no longer fit'
+}
+
+# Checks that each stop, and the prompt after it, fits on a screen of 80 by 24. lldb's line
+# about the launch is shortened, because it contains the path of the clone.
+fits_on_a_screen() { # description
+    local overflow
+    overflow=$(expand <<<"$seen" | sed 's/ launched: .*//' | fold -w 80 | awk '
+        /^Breakpoint [0-9.]+, |^.lldb. +# .[0-9]+ of / { in_stop = 1; rows = 0 }
+        /^.lldb. continue| exited / { in_stop = 0 }
+        in_stop && ++rows > 23 && NF')
+    assert_equal "rows of $1 that do not fit ($DEBUGGER)" "$overflow" ''
 }
 
 for debugger in "${debuggers[@]}"; do
@@ -24,6 +36,8 @@ for debugger in "${debuggers[@]}"; do
         while [[ -n $name ]]; do
             debug "$name" "${twelve_times[@]}"
             reaches_its_end "$name"
+            [[ $name == */* ]] || fits_on_a_screen "$name" # the demos print between their stops
+            lacks "one row for each server in $name" '^S[0-9] .{78}|^   (log [[(]|C_old [{])'
             assert_equal "stops of $name without a place in the paper ($DEBUGGER)" \
                 "$(grep -E '^(\(lldb\) +# )?[A-Z]+_[0-9A-Z]+: ' <<<"$seen" || true)" ''
             [[ $name != paper/[78] ]] || lacks "$name" '^Section 6'
@@ -54,4 +68,20 @@ debug MB_2
 shows "a rule of our own" 'Stopping at rule MB_2: ' 'Not in the paper'
 RULE=AE_3 debug 5.3
 shows "a section with RULE= is no walk" fig7-all 'Stopping at rule AE_3'
+
+if has lldb; then
+    use_debugger lldb
+    mkdir -p "$work"/other/{bin,lib}
+    if [[ -n $python_home ]]; then # like pyenv's, this Python lacks Debian's packages
+        cp /usr/bin/python3.11 "$work/other/bin/python3"
+        ln -s /usr/lib/python3.11 "$work/other/lib"
+        PATH=$work/other/bin:$PATH run_make step TEST=5.2 <<<kill
+        shows "another Python in PATH" '[1 of 6]' 'S3 follower term 0'
+    fi
+    printf '#!/bin/sh\nexec lldb --script-language none "$@"\n' >"$work/plain-lldb"
+    chmod +x "$work/plain-lldb"
+    DEBUGGER=$work/plain-lldb run_make step TEST=5.2 <<<kill
+    shows "a walk without Python" 'no working Python' '[1 of 6]' 'rule_if(out, FLW_2'
+    lacks "a walk without Python" '^(Try:|.lldb.).*pservers|error:'
+fi
 finish

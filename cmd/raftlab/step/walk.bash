@@ -4,7 +4,7 @@
 # condition waits for its turn in step_watching, which here counts the stops so far. That
 # variable belongs to the program, so `run` starts the walk again.
 #
-# shellcheck shell=bash disable=SC2154 # step.sh sets the variables that describe the test
+# shellcheck shell=bash disable=SC2154,SC2034 # step.sh has the variables that describe the test
 
 # Prints "server|rule|condition|text" and a line with the caption for each stop. Roles become
 # numbers, because lldb does not find an enumerator by its name.
@@ -13,19 +13,24 @@ walk_stops() {
         -e 's/== FOLLOWER/== 0/; s/== CANDIDATE/== 1/; s/== LEADER/== 2/'
 }
 
-write_walk() { # number of stops, warning to repeat at each
-    local id='s->id' number=0 server tag condition text caption places place
+write_walk() { # number of stops, warning to repeat at each, warning for the last instead
+    local id='s->id' number=0 warning=$2 server tag condition text caption places place
     [[ $family != core ]] || id='r->settings.id'
     write_sessions 0
+    # These settings leave room for the caption and the servers on a screen of 24 rows.
+    cat >>"$session.lldb" <<'END'
+settings set stop-line-count-before 0
+settings set frame-format "frame #${frame.index}: {${function.name}}{ at ${line.file.basename}:${line.number}}\n"
+END
     walk_stops | while IFS='|' read -r server tag condition text && read -r caption; do
         condition="step_watching == $number && $id == ${server#S} && $condition && ++step_watching"
         number=$((number + 1))
+        ((number < $1)) || warning=${3:-$2}
         caption=$({
             echo "[$number of $1] $server ${caption% Next: *}"
             rule_text
-            [[ -z $2 ]] || echo "$2"
-            ((number > 1)) || echo "Each stop is just before its line runs." \
-                "Type continue for the next, or pservers to see all servers."
+            [[ -z $warning ]] || echo "$warning"
+            ((number > 1)) || echo "Each stop is just before its line runs. Type continue for the next."
             [[ $caption != *' Next: '* ]] || echo "The next walk: ${caption#* Next: }"
         } | fold -s -w 70) # lldb puts 10 characters before each line
         places=$(rule_sites)
@@ -33,7 +38,7 @@ write_walk() { # number of stops, warning to repeat at each
         for place in $places; do
             echo "break $place if $condition"
             gdb_commands "$place" "$caption"
-            echo "$(lldb_breakpoint "$place" "$condition")$(lldb_comments <<<"$caption")" >&3
+            echo "$(lldb_breakpoint "$place" "$condition")$(lldb_comments <<<"$caption") --command 'pservers short'" >&3
         done
     done >>"$session.gdb" 3>>"$session.lldb"
 }
@@ -41,10 +46,27 @@ write_walk() { # number of stops, warning to repeat at each
 # lldb has no `echo`, but shows a breakpoint's commands, even comments.
 lldb_comments() { sed 's/.*/ --command "# &"/' | tr -d '\n'; }
 
+# A scenario ends at its first failure, often before the harm shows. If the student's code goes on
+# to violate a safety property, this describes it in $violation, and makes $arguments play a copy
+# of the scenario that fails only at its end.
+play_past_violation() {
+    local found property title
+    found=$(ulimit -c 0 -t 2 && "$executable" --check --go-on "$file" </dev/null 2>&1 |
+        LC_ALL=C grep -ao 'Fig3:[A-Z]*: [^"]*') || return 0
+    property=${found%%: *}
+    title=$(sed -n "s/.*\"$property\".* \"\([^:]*\):.*/\1/p" raft/rules.h)
+    violation="This run violates $title ($property): ${found#*: }."
+    # The simulator tolerates a violation up to the line `violates`, and reports it at the next.
+    printf '\nviolates %s\nrun 1\n' "$property" | cat "$file" - >"$session.raft"
+    arguments=(--check --go-on "$session.raft")
+}
+
 # Writes the sessions, and tries the whole walk, because the student may have changed its story.
 # Fails if it reaches no stop, and leaves the first stop's rule in $tag.
 prepare_walk() {
-    local count reached output warning='The code or the test has changed, so this walk may no longer fit.'
+    local count reached output violation=''
+    local warning='The code or the test has changed, so this walk may no longer fit.'
+    [[ $kind != scenario ]] || play_past_violation
     count=$(walk_stops | grep -c '^S')
     write_walk "$count" ''
     output=$(trial_run "$count" |
@@ -59,5 +81,5 @@ prepare_walk() {
     tag=$(walk_stops | grep '^S' | sed -n "$((reached + 1))p" | cut -d '|' -f 2)
     [[ -z $tag ]] || echo "A trial run missed stop $((reached + 1)) of $count, at rule $tag."
     echo "To look for a broken rule: make test-rules"
-    ((reached > 0)) && write_walk "$count" "$warning"
+    ((reached > 0)) && write_walk "$count" "$warning" "$violation"
 }
