@@ -56,7 +56,7 @@ FILENAME ~ /\.mut$/ {
 FILENAME !~ /^tests\// { is_file[FILENAME] = 1; there[FILENAME "\n" $0] = 1; next }
 
 # Skip a test that is marked "Not in labs". Such a test demands one behavior where the
-# paper allows several, or would change the grades of a released lab.
+# paper allows several, or needs the topic of a later lab.
 /^# Not in labs:/ { delete test[FILENAME, FNR - 1] }
 
 name_of_test($0) != "" {
