@@ -8,7 +8,7 @@
 # - `lab` is the folder with the unedited lab.
 #
 # Each line of output is one match. "3 5" means that submissions 3 and 5 are alike, and
-# "3 solution" means that submission 3 is like the solution.
+# "3 0" means that submission 3 is like the solution.
 #
 # Usage:
 #   awk -v lab=FOLDER -v work=FOLDER -v count=N -f alike.awk lab.txt
@@ -70,7 +70,7 @@ END {
         }
         if (split(written, words, " ") < 60) continue # very short answers can be equal by chance
         if (is_solution) {
-            print i, "solution"
+            print i, 0
         } else if (written in first) {
             print i, first[written]
             if (!told[written]++) print first[written], i

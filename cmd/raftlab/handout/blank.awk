@@ -122,37 +122,25 @@ BEGIN {
 /\*\/$/ { comment_end = FNR }
 
 # Treat an unindented line that contains "(" as the start of a function's signature.
-head == "" && !fate && /^[a-z].*\(/ {
+head == "" && /^[a-z].*\(/ && !/;$/ {
     name = name_in($0)
     has_comment = comment_end == FNR - 1
     head = $0
-    if (!/;$/) {
-        next
-    }
-}
-head != "" {
-    if ($0 == "{") {
-        begin_body()
-    } else if (head != $0) {
-        head = head "\n" $0
-    }
-    if ($0 != "{" && !/;$/) {
-        next
-    }
-    if ($0 != "{") {
-        print head # a prototype: copy it unchanged
-        head = ""
-        next
-    }
-    if (fate == "keep") {
-        print
-    }
-    head_of_body = head
-    head = ""
     next
 }
+head != "" && !fate {
+    if ($0 == "{") {
+        begin_body()
+    } else {
+        head = head "\n" $0
+        if (/;$/) {
+            print head # a prototype: copy it unchanged
+            head = ""
+        }
+        next
+    }
+}
 fate && /^}/ {
-    head = head_of_body
     if (fate == "blank") {
         print_stub()
     }
