@@ -3,7 +3,8 @@
 # The copy leaves out tests/mutants/ and the documents about it. That folder holds
 # patches that insert bugs, and they would reveal the correct code. So would raft/paper/,
 # which is left out with its tests, the sample solutions in tests/e2e/labs/, and the patches
-# in cmd/examples/.
+# in cmd/examples/. An editor's backup, such as election.c~, reveals as much as its original,
+# so the patterns cover backups too, and only sources are taken from raft/ and kv/.
 #
 # shellcheck shell=sh
 
@@ -28,7 +29,8 @@ copy_tree() { # folder
         README.md raft kv net http cmd tests docs \
         -type f ! -path 'tests/mutants/*' ! -path 'tests/check/mutants*' \
         ! -path 'raft/paper/*' ! -path 'tests/unit/paper/*' ! -path 'tests/e2e/labs/*' \
-        ! -path 'cmd/examples/*.patch' ! -path docs/mutants.md ! -path docs/testing.md)
+        \( ! -path 'raft/*' ! -path 'kv/*' -o -name '*.[ch]' -o -name README.md \) \
+        ! -path 'cmd/examples/*.patch*' ! -path 'docs/*mutants.*' ! -path 'docs/*testing.*')
     if [ ! -d "$1" ]; then
         mkdir -p "$1"
         tar -cf - $copied | tar -xf - -C "$1"
