@@ -110,4 +110,18 @@ hunt build 11 || fail 11 "the hunt cannot be restarted"
 kept=$(sed -n 's/^Your earlier edits were saved in \(.*\)\.$/\1/p' "$B/output")
 grep -q '^int x = ;' "$kept/raft/commit.c" ||
     fail 11 "restarting the hunt loses the student's edits"
+
+# A fix that is moved into place keeps its old time. It must still be compiled, and saved.
+move_in() { # comment
+    echo "/* $1 */" | cat raft/commit.c - >"$B/edited"
+    touch -t 200001010000 "$B/edited"
+    mv "$B/edited" "$ours"
+}
+move_in checked
+hunt check || fail 11 "a fix that was moved into place is rejected"
+move_in saved
+hunt build 11 || fail 11 "the hunt cannot be restarted"
+kept=$(sed -n 's/^Your earlier edits were saved in \(.*\)\.$/\1/p' "$B/output")
+grep -qF '/* saved */' "$kept/raft/commit.c" || fail 11 "a file that was moved into place is lost"
+[ "$(find "$kept" -type f | wc -l)" -eq 1 ] || fail 11 "unedited files are saved too"
 echo "bugs: all $# bugs were reported, fixed and explained"
