@@ -8,7 +8,7 @@
 #       -f places.awk LIST_OF_THE_PROJECTS_FILES -
 #
 # `wanted` is one of the lab's files, or a header of the student's. It can also be
-# "headers" for all headers, or "strays" for archives and for C files with unknown names.
+# "headers" for all headers, or "strays" for archives and for other C files out of place.
 #
 # Each line of output is "PLACE PATH", where PLACE is:
 # - "home": at its own path in the lab's folder, or in yours/.
@@ -46,21 +46,31 @@ function project_file(path)
     return ""
 }
 
-# Returns the lab's file that was renamed to something like "election (1).c",
-# "election.c.txt" or "doe_12_34_election-1.c", or "". The longest name wins, because
-# membership_change.c is not a renamed membership.c. Neither is membership_test.c.
-function renamed_source(name,    i, stem, best)
+# Returns the lab's file whose name, without ".c", ends last in the text, or "". Thus
+# neither membership_change.c nor membership_doe_quorum.c stands for membership.c.
+function last_file_named_in(text,    i, stem, best, best_end)
 {
-    if (name ~ /^tests?[-_][a-z]|[-_]tests?\.c$/) return ""
     for (i = 1; i in files; i++) {
         stem = base(files[i])
         sub(/\.c$/, "", stem)
-        if (name ~ ("(^|[^a-z])" stem "([^a-z].*)?[.]c([.]txt)?$") &&
-            length(files[i]) > length(best)) {
+        if (match(" " text, "^.*[^a-z]" stem "[^a-z]") && RLENGTH > best_end) {
             best = files[i]
+            best_end = RLENGTH
         }
     }
     return best
+}
+
+# Returns the lab's file that was renamed to something like "election (1).c",
+# "election.c.txt" or "doe_12_34_election-1.c", or "". A test is no such file. The lab's
+# title, as in "election - Lab 3 Persistence.c", counts only if nothing else names a file.
+function renamed_source(name,    without_title, file)
+{
+    if (name !~ /\.c(\.txt)?$/ || name ~ /^tests?[-_][a-z]|[-_]tests?\.c$/) return ""
+    without_title = name
+    sub(/lab[-_ ]*[0-9][-_ :]+(persistence|membership[-_ ]changes)/, "", without_title)
+    file = last_file_named_in(without_title)
+    return file != "" ? file : last_file_named_in(name)
 }
 
 # A header may only have been numbered, because debug_log.h is not a renamed debug.h.
@@ -80,7 +90,7 @@ function is_wanted(path, is_supplied,    name, known)
     if (wanted == "headers") return name ~ /\.h$/ && !is_supplied
     if (known != "") return known == wanted # kv/snapshot.c is not raft/snapshot.c
     if (name == base(wanted)) return 1
-    if (is_supplied || name in is_project_name) return 0
+    if (is_supplied || (name in is_project_name && wanted != "strays")) return 0
     if (name ~ /\.h$/) return is_renamed_header(name)
     return renamed_source(name) == (wanted == "strays" ? "" : wanted)
 }

@@ -47,6 +47,10 @@ for name in SRC/MEMBERSHIP.C 'membership (1).c' membership.c.txt doe_LATE_12_34_
     takes "$name"
     takes doe_12_35_membership_change.c raft/membership_change.c
 done
+for name in 'Lab 5 Membership_doe_quorum.c' 'quorum - Lab 5 Membership changes.c'; do
+    hand_in "$name" membership.c
+    files="$files raft/quorum.c" takes "$name" raft/quorum.c
+done
 hand_in membership.c {.history,__MACOSX,a/build}/membership.c $'two\nlines/membership.c'
 takes membership.c
 for name in test_my_membership.c membership_tests.c; do
@@ -54,6 +58,13 @@ for name in test_my_membership.c membership_tests.c; do
     takes membership.c
     hand_in "${handout[@]}" "a/$name"
     refuses "may be in ./a/$name"
+done
+
+# ---- Functions that other files must be able to call ------------------------
+
+for words in static 'static inline' 'inline static'; do
+    hand_in "membership.c=$words void finish(void)"
+    takes 'void finish(void)'
 done
 
 # ---- Several versions -------------------------------------------------------
@@ -114,6 +125,10 @@ hand_in membership.c change.c
 refuses 'may be in ./change.c'
 hand_in "${handout[@]}" mine.tar.gz
 refuses 'may be in ./mine.tar.gz'
+hand_in "${handout[@]}" lab0.c # the project has a file of this name
+refuses 'may be in ./lab0.c'
+hand_in membership.c 'log.c=a supplied file'
+takes membership.c
 hand_in "${handout[@]}" a/raft/membership.c lab5.tar.gz a/scratch.c
 takes a/raft/membership.c
 
