@@ -18,7 +18,13 @@ explain() { # program name status
         -e 's/^\[  *LINE  *\] --- \(.*\): error: .*/The check is at \1./' -e '/^\[[ =A-Z]\{10\}\]/d' \
         -e '/FAILED TEST(S)/d' -e '/^$/d' "$output" | tail -n 100
     if (($3 == 137 || $3 == 152)); then # SIGKILL or SIGXCPU
-        echo "The test never ends: look for an endless loop."
+        if [[ $1 == *_random ]]; then
+            echo "The test never ends: look for a flood of messages, or for an endless loop."
+            echo "A leader floods the network if even a duplicated reply makes it send a request."
+            echo "To check your lab 0 for that: $B/tests/figure2/test_figure2_lockstep"
+        else
+            echo "The test never ends: look for an endless loop."
+        fi
     elif ! grep -q 'Expected: ' "$output"; then
         echo "The test crashes here."
     fi

@@ -59,5 +59,9 @@ cp tests/unit/paper/solutions/independent.c "$extended"
 rm -rf "$lab/build/raft/paper/extended.o" "$lab/build/tests/paper"
 extend passes '^Note: your non-voting members' '^Note: your servers ignore' 'whole paper'
 
+# A random run may also reach its time limit without a loop. This stand-in does so at once.
+printf '#!/bin/sh\nkill -XCPU $$\n' >"$lab/build/tests/paper/test_paper_random"
+extend fails 'never ends: .*flood'
+
 rm -rf "$work"
 echo "check-extend: make extend leads from lab 0 to section 8"
