@@ -51,18 +51,14 @@ struct svg_step {
     bool disk_failed;
 };
 
-enum svg_delivery {
-    SVG_IN_FLIGHT = 0,
-    SVG_ARRIVED,
-    SVG_RECEIVER_DOWN,
-    SVG_LOST
-};
+/* The `delivery` of a message that is still in flight at the end. */
+#define SVG_IN_FLIGHT ((enum sim_delivery)0)
 
 struct svg_arrow {
     const struct raft_message *message;
     uint64_t number;
     bool is_idle_heartbeat;
-    enum svg_delivery delivery;
+    enum sim_delivery delivery;
     /* The columns at which the arrow starts and ends. */
     int from;
     int to;

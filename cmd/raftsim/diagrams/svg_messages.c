@@ -36,7 +36,7 @@ static int lines_of(const struct svg *svg, const struct svg_arrow *arrow,
 
     lines[0] =
         (struct line){svg_x(from, arrow->from), y1, svg_x(from, arrow->to), y2};
-    if (arrow->delivery != SVG_ARRIVED) {
+    if (arrow->delivery != SIM_ARRIVED) {
         lines[0].y2 -= side * STOP_SHORT;
         return 1;
     }
@@ -123,9 +123,9 @@ static void draw_arrow(const struct svg *svg, const struct svg_arrow *arrow)
 {
     static const char *const deliveries[] = {
         [SVG_IN_FLIGHT] = "still in flight",
-        [SVG_ARRIVED] = "arrives",
-        [SVG_RECEIVER_DOWN] = "the receiver is down",
-        [SVG_LOST] = "lost"};
+        [SIM_ARRIVED] = "arrives",
+        [SIM_RECEIVER_DOWN] = "the receiver is down",
+        [SIM_LOST] = "lost"};
     const struct style style = style_of(svg->recording, arrow);
     struct line lines[2];
     const int count = lines_of(svg, arrow, lines);
@@ -148,12 +148,12 @@ static void draw_arrow(const struct svg *svg, const struct svg_arrow *arrow)
                                                     : "",
                    is_late ? " late" : "", lines[i].x1, lines[i].y1,
                    lines[i].x2, lines[i].y2);
-        if (i + 1 == count && arrow->delivery == SVG_ARRIVED) {
+        if (i + 1 == count && arrow->delivery == SIM_ARRIVED) {
             svg_printf(svg, " marker-end='url(#head-%s)'", style.kind);
         }
         svg_printf(svg, "/>");
     }
-    if (arrow->delivery == SVG_LOST || arrow->delivery == SVG_RECEIVER_DOWN) {
+    if (arrow->delivery == SIM_LOST || arrow->delivery == SIM_RECEIVER_DOWN) {
         svg_printf(svg,
                    "<path class='cross %s' d='M%d %dl10 10m0 -10l-10 10'/>",
                    style.kind, lines[0].x2 - 5, lines[0].y2 - 5);

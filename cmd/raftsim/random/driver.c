@@ -292,7 +292,7 @@ enum raft_error driver_snapshot(struct driver *driver, size_t server_index)
 
 enum raft_error driver_publish(struct driver *driver, size_t server_index)
 {
-    if (!cluster_can_publish_snapshot(driver->cluster, server_index)) {
+    if (!sim_disk_can_publish(&driver->cluster->servers[server_index].disk)) {
         return RAFT_EINVALID;
     }
     write_line(driver, "publish S%zu", server_index + 1);

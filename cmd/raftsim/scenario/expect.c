@@ -316,7 +316,7 @@ static void print_word(FILE *out, const struct cluster_server *server,
     } else if (strcmp(field, "leader") == 0) {
         fputs(sim_server_text(status.leader_id, name), out);
     } else if (strcmp(field, "log") == 0) {
-        sim_print_log(out, raft_node_core(server->node), false);
+        sim_print_log(out, raft_node_core(server->node));
     } else if (strcmp(field, "members") == 0) {
         sim_print_members(out, raft_node_config(server->node));
     } else if (strcmp(field, "key") == 0) {

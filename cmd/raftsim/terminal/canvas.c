@@ -96,15 +96,20 @@ static size_t decode_character(const char *text, uint32_t *character)
     return more + 1;
 }
 
-size_t canvas_text_width(const char *text)
+static size_t width_of_bytes(const char *text, size_t byte_count)
 {
     size_t width = 0;
     uint32_t character;
 
-    for (; *text != '\0'; width++) {
-        text += decode_character(text, &character);
+    for (size_t i = 0; i < byte_count; width++) {
+        i += decode_character(text + i, &character);
     }
     return width;
+}
+
+size_t canvas_text_width(const char *text)
+{
+    return width_of_bytes(text, strlen(text));
 }
 
 /* ---- Writing ------------------------------------------------------------- */
@@ -159,17 +164,6 @@ void canvas_printf(struct canvas *canvas, unsigned style, const char *format,
     vsnprintf(text, sizeof(text), format, values);
     va_end(values);
     canvas_text(canvas, style, text);
-}
-
-static size_t width_of_bytes(const char *text, size_t byte_count)
-{
-    size_t width = 0;
-    uint32_t character;
-
-    for (size_t i = 0; i < byte_count; width++) {
-        i += decode_character(text + i, &character);
-    }
-    return width;
 }
 
 void canvas_wrap(struct canvas *canvas, size_t indent, unsigned style,
