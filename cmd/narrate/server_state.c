@@ -149,6 +149,7 @@ struct server_state server_state_from_core(struct arena *arena,
 {
     enum { MAX_ENTRIES = 10000, MAX_COMMANDS = 50 };
     struct server_state to = {.id = status->id,
+                              .votes_are_unknown = true,
                               .term_is_durable = true,
                               .vote_is_durable = true,
                               .writes = "",

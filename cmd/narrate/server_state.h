@@ -61,6 +61,7 @@ struct server_state {
     raft_server_id voted_for;
     /* For a candidate or leader, the servers whose votes it has received. */
     server_set votes;
+    bool votes_are_unknown; /* a real server does not report them */
     raft_server_id leader_id;
     bool term_is_durable;
     bool vote_is_durable;
