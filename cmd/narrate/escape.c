@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT
  *
- * escape.c - escapes arbitrary bytes for use in JSON, XML and Mermaid.
+ * escape.c - escapes arbitrary bytes for JSON, XML, Mermaid and terminals.
  */
 #include "cmd/narrate/escape.h"
 
@@ -164,6 +164,30 @@ void escape_mermaid(FILE *out, const char *text)
         }
         text++;
     }
+}
+
+const char *escape_terminal(const char *text, char to[ESCAPE_TERMINAL_BYTES])
+{
+    size_t used = 0;
+
+    while (*text != '\0' && used + sizeof("\\xNN") <= ESCAPE_TERMINAL_BYTES) {
+        const unsigned char *b = (const unsigned char *)text;
+        const size_t count = character_bytes(text);
+        const bool is_control =
+            b[0] < 0x20 || b[0] == 0x7F || (b[0] == 0xC2 && b[1] < 0xA0);
+
+        if (count == 0 || is_control) {
+            used +=
+                (size_t)snprintf(to + used, sizeof("\\xNN"), "\\x%02x", b[0]);
+            text++;
+        } else {
+            memcpy(to + used, text, count);
+            used += count;
+            text += count;
+        }
+    }
+    to[used] = '\0';
+    return to;
 }
 
 void escape_json_field(FILE *out, const char *name, const char *text)

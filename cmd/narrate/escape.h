@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT
  *
- * escape.h - escapes arbitrary bytes for use in JSON, XML and Mermaid.
+ * escape.h - escapes arbitrary bytes for JSON, XML, Mermaid and terminals.
  *
  * Whatever bytes a string contains, the output is valid UTF-8 and valid in the
  * target format. Invalid UTF-8, and control characters that XML forbids, become
@@ -26,6 +26,10 @@ void escape_xml(FILE *out, const char *text);
 void escape_xml_bytes(FILE *out, const char *text, size_t byte_count);
 /* Prints `text` escaped for use as a Mermaid label or note. */
 void escape_mermaid(FILE *out, const char *text);
+/* Copies as much of `text` as fits into `to`, and returns `to`. Each byte of a
+ * control character or of invalid UTF-8 is written as \xNN instead. */
+enum { ESCAPE_TERMINAL_BYTES = 2048 };
+const char *escape_terminal(const char *text, char to[ESCAPE_TERMINAL_BYTES]);
 
 /* Returns the number of characters in the first `byte_count` bytes of `text`.
  * Each byte that is not valid UTF-8 counts as one character. */

@@ -135,7 +135,8 @@ static void print_sim_event(struct mermaid *m,
 /* ---- Scenario events ----------------------------------------------------- */
 
 /* Prints the terms of a server's log entries. The diagram repeats the log after
- * every change, so long logs are abbreviated, as in "(980 earlier) 1,1,2". */
+ * every change, so long logs are abbreviated, as in "(980 earlier) 1,1,2".
+ * A compacted entry appears as "s". */
 static void print_terms(FILE *out, const struct server_state *server)
 {
     raft_index omitted = 0;
@@ -147,8 +148,8 @@ static void print_terms(FILE *out, const struct server_state *server)
         fprintf(out, "(%llu earlier) ", (ull)omitted);
     }
     for (raft_index i = omitted; i < server->entry_count; i++) {
-        fprintf(out, "%s%llu", i == omitted ? "" : ",",
-                (ull)server->entries[i].term);
+        fprintf(out, server->entries[i].mark == 's' ? "%ss" : "%s%llu",
+                i == omitted ? "" : ",", (ull)server->entries[i].term);
     }
 }
 

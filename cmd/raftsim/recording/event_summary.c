@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "cmd/narrate/escape.h"
 #include "cmd/raftsim/recording/rule_explanation.h"
 
 typedef unsigned long long ull;
@@ -20,6 +21,7 @@ static void print_client_result(FILE *out, size_t server,
                           : answer->outcome == PLAYER_UNKNOWN ? "unknown"
                           : answer->verb == SCENARIO_GET      ? "answered"
                                                               : "done";
+    char value[ESCAPE_TERMINAL_BYTES];
 
     fprintf(out, "%-9s S%zu %s%s%s", outcome, server,
             scenario_verb_text(answer->verb), answer->asked[0] ? " " : "",
@@ -27,7 +29,9 @@ static void print_client_result(FILE *out, size_t server,
     if (answer->reason != NULL) {
         fprintf(out, ": %s", answer->reason);
     } else if (answer->verb == SCENARIO_GET) {
-        fprintf(out, ": %s", answer->value == NULL ? "none" : answer->value);
+        fprintf(out, ": %s",
+                answer->value == NULL ? "none"
+                                      : escape_terminal(answer->value, value));
     }
 }
 

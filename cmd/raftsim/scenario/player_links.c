@@ -89,7 +89,7 @@ enum player_result player_do_release(struct player *player)
 /* Applies `action` to the network links in a `cut` or `heal` line. The line has
  * one of three forms. "S1>S2" means one direction of a link. "S1 S2,S3" means
  * both directions between the two sets. "S1" means both directions between S1
- * and all other servers. */
+ * and all other servers, and "*" alone means every link. */
 static enum player_result change_links(struct player *player,
                                        link_function *action)
 {
@@ -103,7 +103,7 @@ static enum player_result change_links(struct player *player,
         return change_link(player, action);
     }
     result = player_parse_servers(player, event->words[0], &from);
-    to = all & ~from;
+    to = strcmp(event->words[0], "*") == 0 ? all : all & ~from;
     if (result == PLAYER_OK && event->word_count > 1) {
         result = player_parse_servers(player, event->words[1], &to);
     }

@@ -194,6 +194,9 @@ static void try_line(struct controller *controller, const char *line)
     snprintf(text, size, "%.*s\n%s\n", (int)kept, previous->source, line);
     fork = scenario_parse(previous->name, text, &error);
     free(text);
+    if (fork != NULL) {
+        fork->continues_on_failure = previous->continues_on_failure;
+    }
     if (fork == NULL || player_play(fork, &error) == PLAYER_INVALID) {
         /* Show the error without its "file:line: " prefix. */
         note(controller, "%s", strstr(error.text, ": ") + 2);

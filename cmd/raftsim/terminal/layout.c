@@ -16,15 +16,13 @@ static void put_source_location(struct canvas *canvas,
         timeline->scenario->events[timeline->first_lines[timeline->position]]
             .line;
     char location[128];
-    const int used =
-        snprintf(location, sizeof(location), "  %s", timeline->scenario->name);
+    /* An event from a real server's trace has no line number. */
+    const int length =
+        snprintf(location, sizeof(location), line > 0 ? "  %s:%d" : "  %s",
+                 timeline->scenario->name, line);
 
-    /* Append the line number, if there is one. An event from a real server's
-     * trace has none. */
-    if (line > 0) {
-        snprintf(location + used, sizeof(location) - (size_t)used, ":%d", line);
-    }
-    if (canvas->column + canvas_text_width(location) < canvas->columns) {
+    if ((size_t)length < sizeof(location) &&
+        canvas->column + canvas_text_width(location) < canvas->columns) {
         canvas_text_right(canvas, CANVAS_DIM, location);
     }
 }
@@ -44,7 +42,9 @@ static void put_title(struct canvas *canvas, const struct timeline *timeline)
  * none. */
 static const char *failure_label(const struct timeline *timeline)
 {
-    return timeline->violated                   ? "invariants VIOLATED"
+    const bool is_violated = timeline->violated || timeline->now.is_violated;
+
+    return is_violated                          ? "invariants VIOLATED"
            : timeline->result == PLAYER_FAILED  ? "expectation FAILED"
            : timeline->result == PLAYER_INVALID ? "scenario INVALID"
                                                 : "";

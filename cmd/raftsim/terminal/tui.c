@@ -122,7 +122,7 @@ static int run_on_terminal(struct controller *controller, FILE *err)
     return exit_code_of(controller, err);
 }
 
-int tui_run(const char *path, FILE *err)
+int tui_run(const char *path, bool continues_on_failure, FILE *err)
 {
     struct controller controller;
     struct scenario_error error;
@@ -135,6 +135,7 @@ int tui_run(const char *path, FILE *err)
         fprintf(err, "%s\n", error.text);
         return RAFTSIM_BAD_SCENARIO;
     }
+    scenario->continues_on_failure = continues_on_failure;
     controller_open(&controller, scenario);
     code = controller.worst_result == PLAYER_OK
                ? run_on_terminal(&controller, err)

@@ -12,8 +12,9 @@
 
 /* Shows the scenario file at `path` until the user quits. If `path` is NULL,
  * starts an empty scenario with three servers, to which the user adds events.
+ * `continues_on_failure` is the option --go-on.
  * Returns raftsim's exit code (see program.h). Errors are printed to `err`. */
-int tui_run(const char *path, FILE *err);
+int tui_run(const char *path, bool continues_on_failure, FILE *err);
 
 /* Replays the traces that real servers recorded in `directories`. If
  * `on_terminal` is true, shows them in the terminal UI. Otherwise prints each

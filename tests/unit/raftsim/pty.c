@@ -74,7 +74,8 @@ static void run_program(const char *program, const char *path)
 {
     signal(SIGINT, SIG_DFL); /* background jobs inherit SIG_IGN for SIGINT */
     signal(SIGHUP, SIG_DFL); /* nohup ignores SIGHUP */
-    execl(program, program, path, (char *)NULL);
+    /* A test can pass one option to raftsim with the setting PTY_OPTION. */
+    execl(program, program, path, getenv("PTY_OPTION"), (char *)NULL);
     _exit(127);
 }
 
