@@ -73,12 +73,14 @@ function diskCaption([set, mode = '']) {
 function cutCaption([one, others]) {
   if (one.includes('>')) return `Messages ${linkText(one)} are now dropped.`;
   if (others) return `The network is partitioned: ${serversText(one)} cannot communicate with ${serversText(others)}.`;
+  if (one === '*') return 'The network isolates every server.';
   return `The network isolates ${serversText(one)} from the other servers.`;
 }
 
 function healCaption([one, others]) {
   if (!one) return 'The network is healed: all links work again.';
   if (one.includes('>')) return `Messages ${linkText(one)} get through again.`;
+  if (one === '*' && !others) return 'The network reconnects all servers.';
   return `The network reconnects ${serversText(one)} to ${others ? serversText(others) : 'the other servers'}.`;
 }
 
