@@ -204,7 +204,8 @@ static bool step_isolated_change(struct chaos *chaos)
  * dissertation, section 6.4):
  * 1. The leader sends TimeoutNow, which tells a follower to start an election.
  * 2. Delay that message until the leader has abandoned the transfer.
- * 3. Deliver it, and cut the links into the leader.
+ * 3. Deliver it, and hold back all messages to the leader.
+ * 4. Go on with step 2 of start_lease(), below.
  *
  * The follower can now be elected without the old leader's knowledge. A lease
  * lets a leader serve reads without asking a majority. If the old leader still
@@ -236,8 +237,9 @@ static bool step_late_transfer(struct chaos *chaos)
         if (chaos_is_held(chaos, &network->in_flight[i]->message)) {
             chaos_count(chaos, CHAOS_LATE_TRANSFERS);
             chaos_deliver_at(chaos, i);
-            chaos_cut_inbound(chaos, fault_script->leader);
-            break;
+            chaos->fault_script.kind = FAULT_SCRIPT_LEASE;
+            chaos->fault_script.election_is_forced = true;
+            return true;
         }
     }
     end_script(chaos);
@@ -270,7 +272,7 @@ static void mute_leader(struct chaos *chaos)
     struct chaos_fault_script *fault_script = &chaos->fault_script;
     const size_t other = pick_other(chaos, fault_script->leader);
 
-    fault_script->leader_is_muted = true;
+    fault_script->election_is_forced = true;
     chaos_cut_outbound(chaos, fault_script->leader,
                        MAX_ELECTION_TIMEOUTS *
                            chaos->settings.election_ticks_max);
@@ -332,7 +334,7 @@ static bool step_lease(struct chaos *chaos)
         end_script(chaos);
         return false;
     }
-    if (!fault_script->leader_is_muted) {
+    if (!fault_script->election_is_forced) {
         if (chaos_count_held(chaos) < chaos->settings.server_count) {
             return false;
         }

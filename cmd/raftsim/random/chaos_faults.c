@@ -128,7 +128,7 @@ static void partition(struct chaos *chaos)
     chaos_isolate(chaos, side, some_ticks(chaos));
 }
 
-void chaos_cut_inbound(struct chaos *chaos, size_t server_index)
+static void cut_inbound(struct chaos *chaos, size_t server_index)
 {
     const driver_server_set others = all_servers(chaos) & ~(1u << server_index);
 
@@ -170,7 +170,7 @@ static void transfer(struct chaos *chaos)
     if (chaos_is_up(chaos, server_index) &&
         chaos_transfer_at(chaos, server_index, to) && chaos->profile.cuts &&
         sim_random_chance(&chaos->random, 400)) {
-        chaos_cut_inbound(chaos, server_index);
+        cut_inbound(chaos, server_index);
     }
 }
 

@@ -181,9 +181,10 @@ TEST(fault_script_makes_a_server_discard_its_log_for_a_snapshot)
 TEST(fault_script_delays_a_leadership_transfer_until_it_is_abandoned)
 {
     uint64_t late = 0;
+    uint64_t reads_at_old_leader = 0;
 
     for (uint64_t seed = 1; seed <= 20; seed++) {
-        struct chaos *chaos = create_run();
+        struct chaos *chaos = create_run_with(false);
 
         chaos->random.state = seed;
         chaos_start_fault_script(chaos, FAULT_SCRIPT_LATE_TRANSFER);
@@ -191,11 +192,13 @@ TEST(fault_script_delays_a_leadership_transfer_until_it_is_abandoned)
         run_script_to_end(chaos);
         t_u64_eq(rule_count(chaos, TR_3), 1);
         late += rule_count(chaos, TR_2);
+        reads_at_old_leader += chaos->totals.counts[CHAOS_LEASES];
         t_u64_eq(chaos->totals.counts[CHAOS_LATE_TRANSFERS],
                  rule_count(chaos, TR_2));
         destroy_run(chaos);
     }
     assert_true(late >= 10);
+    assert_true(reads_at_old_leader >= 10);
 }
 
 TEST(fault_script_causes_a_read_from_a_deposed_leader)
