@@ -220,11 +220,9 @@ size_t safety_history_last_write(const struct safety_histories *histories,
                                  const struct state_tables *tables,
                                  uint32_t number)
 {
-    struct safety_history history;
     struct explore_log log;
 
-    read_history(histories, number, &history);
-    state_tables_log(tables, history.committed, &log);
+    state_tables_log(tables, committed_by(histories, number), &log);
     while (log.count > 0 &&
            !state_codec_is_command(log.payloads[log.count - 1])) {
         /* This entry is a no-op or a configuration. Keep searching backward for

@@ -151,22 +151,6 @@ static int by_cluster(const void *left, const void *right)
     return compare(a->begin, b->begin);
 }
 
-/* Removes the reads that never returned. Returns the number of operations
- * left. */
-static size_t drop_unanswered(struct history *history)
-{
-    size_t kept = 0;
-
-    for (size_t i = 0; i < history->count; i++) {
-        const struct history_operation *operation = &history->operations[i];
-
-        if (operation->is_write || operation->outcome == HISTORY_KNOWN) {
-            history->operations[kept++] = *operation;
-        }
-    }
-    return kept;
-}
-
 /* Checks that `reads` could have got their value from `write`, which is NULL if
  * nobody wrote that value. Returns a description of the violation, or NULL if
  * there is none. */
@@ -227,11 +211,6 @@ static uint64_t left_of(const struct zone *zone)
     return is_forward(zone) ? zone->first_end : zone->last_begin;
 }
 
-static uint64_t right_of(const struct zone *zone)
-{
-    return is_forward(zone) ? zone->last_begin : zone->first_end;
-}
-
 static int by_left(const void *left, const void *right)
 {
     return compare(left_of(left), left_of(right));
@@ -257,15 +236,12 @@ static const struct zone *find_conflict(struct zone *zones, size_t count,
     qsort(zones, count, sizeof(*zones), by_left);
     for (size_t i = 0; i < count; i++) {
         const struct zone *zone = &zones[i];
-        /* The key must have taken on zone->value by this time, because a client
-         * had already finished writing or reading that value. */
-        const uint64_t reached =
-            is_forward(zone) ? left_of(zone) : right_of(zone);
 
         /* Check whether the key needs two values at once. Suppose that x had to
          * stay 1 from time 3 to 8 (`last`). Then it cannot also have been 2 at
-         * some point between times 4 and 6 (`zone`). */
-        if (last != NULL && reached < right_of(last)) {
+         * some point between times 4 and 6 (`zone`). A key has taken on a
+         * value by first_end, when a client finished writing or reading it. */
+        if (last != NULL && zone->first_end < last->last_begin) {
             *other = last;
             return zone;
         }
@@ -379,46 +355,34 @@ static size_t same_key_count(const struct history_operation *operations,
     return same;
 }
 
-/* Like history_is_linearizable(), but drops and reorders operations. */
-static bool check_in_place(struct history *history, char *violation,
-                           size_t violation_bytes)
-{
-    bool good = true;
-
-    history->count = drop_unanswered(history);
-    if (history->count == 0) {
-        return true;
-    }
-    struct check check = {.zones =
-                              sim_calloc(history->count, sizeof(struct zone)),
-                          .violation = violation,
-                          .violation_bytes = violation_bytes};
-
-    qsort(history->operations, history->count, sizeof(struct history_operation),
-          by_cluster);
-    for (size_t i = 0; good && i < history->count;) {
-        const size_t same =
-            same_key_count(history->operations + i, history->count - i);
-
-        check.key = history->operations[i].key;
-        good = check_key(&check, history->operations + i, same);
-        i += same;
-    }
-    free(check.zones);
-    return good;
-}
-
 bool history_is_linearizable(const struct history *history, char *violation,
                              size_t violation_bytes)
 {
-    struct history copy = *history;
+    const size_t room = history->count + 1;
+    struct history_operation *sorted = sim_calloc(room, sizeof(*sorted));
+    struct check check = {.zones = sim_calloc(room, sizeof(struct zone)),
+                          .violation = violation,
+                          .violation_bytes = violation_bytes};
+    size_t count = 0;
+    bool good = true;
 
-    copy.operations = sim_calloc(history->count + 1, sizeof(*copy.operations));
+    /* Leave out the reads that never returned. */
     for (size_t i = 0; i < history->count; i++) {
-        copy.operations[i] = history->operations[i];
-    }
-    const bool good = check_in_place(&copy, violation, violation_bytes);
+        const struct history_operation *operation = &history->operations[i];
 
-    free(copy.operations);
+        if (operation->is_write || operation->outcome == HISTORY_KNOWN) {
+            sorted[count++] = *operation;
+        }
+    }
+    qsort(sorted, count, sizeof(*sorted), by_cluster);
+    for (size_t i = 0; good && i < count;) {
+        const size_t same = same_key_count(sorted + i, count - i);
+
+        check.key = sorted[i].key;
+        good = check_key(&check, sorted + i, same);
+        i += same;
+    }
+    free(check.zones);
+    free(sorted);
     return good;
 }
