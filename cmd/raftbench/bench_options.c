@@ -293,9 +293,10 @@ static const struct option_program program = {
         "      --count 1000 --verify\n",
     .notes = "Exit status: 0 success, 1 --verify found a lost or unreadable "
              "key, 2 requests\n"
-             "failed (without --verify), 64 usage error, 69 timed out waiting "
-             "for the\n"
-             "servers, 74 local failure (memory, files or sockets).\n\n"
+             "failed (with --verify, only if every write did), 64 usage error, "
+             "69 timed out\n"
+             "waiting for the servers, 74 local failure (memory, files or "
+             "sockets).\n\n"
              "INT or TERM stops the load early, but the report and --verify "
              "still run.\n"
              "A second signal stops raftbench immediately.\n",

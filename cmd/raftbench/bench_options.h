@@ -10,8 +10,8 @@
 enum {
     /* --verify found a key that is lost or unreadable. */
     BENCH_EXIT_LOST = 1,
-    /* Some requests failed. A run with --verify tolerates failed requests, so
-     * it never exits with this status. */
+    /* Some requests failed. A run with --verify tolerates failed requests,
+     * unless every write failed. */
     BENCH_EXIT_ERRORS = 2,
     BENCH_EXIT_UNAVAILABLE = 69, /* no server responded in time */
     /* A local resource failed: memory, a file or a socket. */

@@ -180,8 +180,10 @@ static void write_done(struct load *load, const struct operation *operation,
     struct stats *stats = &load->result->writes;
 
     if (result->outcome == CLIENT_RESPONDED && result->status == 200) {
-        load->result->expected.acknowledged[operation->key] =
-            operation->sequence;
+        struct load_expected *p = &load->result->expected;
+
+        p->overwritten_count += p->acknowledged[operation->key] != 0;
+        p->acknowledged[operation->key] = operation->sequence;
         count_success(load, stats, operation, result);
         return;
     }

@@ -48,6 +48,7 @@ struct load_expected {
     /* For each key, the sequence number of its last acknowledged write, or 0 if
      * there was none. */
     uint64_t *acknowledged;
+    size_t overwritten_count; /* acknowledged writes that a later one hides */
     struct unknown_write *unknown;
     size_t unknown_count;
     size_t unknown_capacity;

@@ -51,6 +51,16 @@ static int verify(struct bench *b, const struct load_settings *load,
     report_figure(&b->report, "of these lost", (double)v.lost_count, "keys");
     report_figure(&b->report, "of these unreadable", (double)v.unreadable_count,
                   "keys");
+    if (v.checked_count == 0 && result->writes.error_count > 0) {
+        return bench_fail(b, BENCH_EXIT_ERRORS,
+                          "no write was acknowledged, so none was verified");
+    }
+    if (result->expected.overwritten_count > 0) {
+        fprintf(b->err,
+                "raftbench: could not verify %zu writes, because later ones "
+                "overwrote them; use more --keys\n",
+                result->expected.overwritten_count);
+    }
     return v.lost_count + v.unreadable_count > 0 ? BENCH_EXIT_LOST : 0;
 }
 

@@ -139,8 +139,8 @@ static bool verify_target(struct verify *v, struct targets *targets,
         .target_count = 1,
         .start_target = target,
         /* Send every read to the server under test, even if that server
-         * redirected the previous read. Otherwise we would end up testing only
-         * the leader. */
+         * redirected the previous read. That tests only that it responds,
+         * because the value still comes from the leader. */
         .forget_redirects = true,
         .connection_count = CONNECTIONS_MAX,
         .timeout_ms = v->settings->timeout_ms,

@@ -92,6 +92,24 @@ TEST_AROUND(verify_option_detects_an_acknowledged_write_that_was_lost,
     assert_row_counts_all_keys("of these lost", 2);
 }
 
+TEST_AROUND(verify_option_fails_if_writes_were_tried_and_all_failed,
+            store_reset, NULL)
+{
+    store.fail_every = 1;
+    store.fail_with = 503;
+    assert_int_equal(run_load("--verify --count 8"), BENCH_EXIT_ERRORS);
+    assert_contains(err_text, "no write was acknowledged");
+    assert_int_equal(run_load("--verify --count 8 --mix 0"), 0);
+}
+
+TEST_AROUND(verify_option_counts_the_writes_that_were_overwritten, store_reset,
+            NULL)
+{
+    assert_int_equal(run_load("--verify --connections 1 --keys 1 --count 5"),
+                     0);
+    assert_contains(err_text, "could not verify 4 writes");
+}
+
 TEST_AROUND(errors_are_counted_by_kind, store_reset, NULL)
 {
     store.fail_every = 500;
