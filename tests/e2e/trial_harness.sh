@@ -37,7 +37,8 @@ while read -r bug seed message; do
     scenario=random-$seed.raft
     try trials --seeds "$seed" --events 1000
     assert_matches "$bug: the search finds the bug" "$exit_code $output" "1 seed $seed: $message*"
-    try trials --check "$scenario"
+    # The state of a machine that has crashed is deliberately not freed.
+    LSAN_OPTIONS=detect_leaks=0 try trials --check "$scenario"
     assert_matches "$bug: the scenario reproduces it" "$exit_code $output" "1 $scenario:*$message*"
     WITH=pointers try trials --check "$scenario"
     assert_equal "$bug: the scenario passes once the bug is fixed" "$exit_code $output" "0 "
