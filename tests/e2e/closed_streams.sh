@@ -30,7 +30,6 @@ assert_equal "backup to a closed output" "$exit_code" 1
 assert_equal "the streams of a lock's command are /dev/null" "$exit_code" 7
 
 stop_node 1
-assert_equal "raftd's exit code" "$exit_code" 0
 # If the lock file had become descriptor 1 or 2, it would contain log lines.
 assert_equal "raftd's lock file" "$(<"${directory[1]}/lock")" ''
 

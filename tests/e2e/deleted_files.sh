@@ -88,7 +88,6 @@ wait_until 10 has_no_leader "$last" || fail "node $last remains leader"
 back_up "$last"
 back_up "$last"
 stop_node "$last"
-assert_equal "exit code" "$exit_code" 0
 
 peers=${raft[last]}
 run_raftd --restore "$work/backup" -raddr "${raft[last]}" "${directory[last]}"

@@ -145,7 +145,6 @@ pipeline 1 'GET count' 'GET word' 'GET down' 'GET n' 'GET key300'
 assert_equal "the data after all servers crashed" "$replies" "500 blue 3 \$-1 300$padding"
 for i in 1 2; do
     stop_node "$i"
-    assert_equal "the exit code after SIGTERM" "$exit_code" 0
 done
 
 # ---- SQLite ---------------------------------------------------------------------

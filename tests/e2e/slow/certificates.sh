@@ -67,6 +67,7 @@ write_through_every_node "after the renewal"
 # ---- With every certificate expired, leadership stays put --------------------------
 expire_certificates 1 2 3
 before=$(count_handovers)
+((before > 0)) || fail "the earlier handovers were not counted"
 # A leader that is going to hand over does so after at most 4 seconds.
 wait_until 10 is_past $(($(date +%s) + 4))
 assert_equal "handovers between expired servers" "$(count_handovers)" "$before"

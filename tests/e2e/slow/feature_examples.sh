@@ -29,7 +29,7 @@ assert_matches "the tests of incr" "$(<"$work/output")" '*OK*incr counts*'
 # ---- The model checker notices a forgotten field ----------------------------------
 
 search=("$tree/build/raftsim" --explore --world disk-crash2 --directory "$work")
-assert_matches "a search" "$("${search[@]}")" '*complete, no violation'
+assert_matches "a search" "$("${search[@]}" || echo "exit $?")" '*complete, no violation'
 in_copy git apply --reverse --include='*/image.c' cmd/examples/priority.patch
 build build/raftsim
 assert_matches "a search that loses a field" "$("${search[@]}" || echo "exit $?")" \

@@ -96,9 +96,9 @@ assert_equal "a key is deleted on a full disk" "$status" 200
 # retries. It must delete without one.
 run_raftctl() { "$B/raftctl" --server "${http[1]},${http[2]},${http[3]}" "$@"; }
 run_raftctl delete "key$((count - 2))" || fail "raftctl delete on a full disk"
-assert_equal "keys after raftctl delete" "$(run_raftctl list "key$((count - 2))")" ""
+assert_equal "keys after raftctl delete" "$(run_raftctl list "key$((count - 2))" || echo failed)" ""
 run_raftctl delete --recurse key || fail "raftctl delete --recurse on a full disk"
-assert_equal "keys after raftctl delete --recurse" "$(run_raftctl list key)" ""
+assert_equal "keys after raftctl delete --recurse" "$(run_raftctl list key || echo failed)" ""
 for i in 1 2 3; do
     rm "${directory[i]}/foreign"
 done
@@ -113,7 +113,6 @@ done
 for i in 1 2 3; do
     is_running "${pid[i]}" || fail "node$i has exited"
     stop_node "$i"
-    assert_equal "exit code of node$i" "$exit_code" 0
     umount "${directory[i]}"
 done
 
@@ -133,7 +132,6 @@ in_background write late # sent before the server notices that the disk is full
 has_warned() { grep -q 'level=warn.*too little space is left' "${log[4]}"; }
 wait_until 10 has_warned || fail "node4 does not warn that its disk is full"
 stop_node 4
-assert_equal "exit code of node4" "$exit_code" 0
 wait "$request_pid" || true
 
 # ---- A group-writable volume, as Kubernetes' fsGroup creates -----------------
@@ -190,6 +188,5 @@ btrfs qgroup limit none \
     "0/$(btrfs inspect-internal rootid "$work/volume/node5")" "$work/volume"
 wait_until 40 is_written again || fail "writes still fail after the quota was lifted: $body"
 stop_node 5
-assert_equal "exit code of node5" "$exit_code" 0
 umount "$work/volume"
 finish

@@ -27,7 +27,6 @@ restart_each() { # description, flags
     local i
     for i in 1 2 3; do
         stop_node $i
-        assert_equal "$1: exit code of node $i" "$exit_code" 0
         start_node $i "${@:2}"
         write_through_every_node "$1, up to node $i"
     done

@@ -72,5 +72,6 @@ done
 expect_progress "after the last fault"
 : >"$work/stop"
 wait "${background_pids[@]}"
+kill_mini 1 2 3 # fails if one has crashed
 output=$("$B/check_history" <"$history") || fail "seed $seed: $output"
 echo "linearizable: $output, $faults faults, seed $seed"

@@ -162,4 +162,5 @@ case_revocation() {
 }
 
 "case_$1"
-echo "$1: $(finish)"
+finish >"$work/verdict"
+echo "$1: $(<"$work/verdict")"
