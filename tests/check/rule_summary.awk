@@ -14,9 +14,13 @@ function tested_rule(name, file,    rule)
 }
 
 # Returns the name that `make step` takes. It knows the tests of Raft itself. For the others,
-# it opens the rule.
+# it opens the rule. A sweep gets "", because a debugger would stop in its first case, and not
+# in the failing one.
 function step_name(name, file,    path)
 {
+    if (file ~ /test_sweep\.c$/) {
+        return ""
+    }
     split(file, path, "/")
     if (path[3] ~ /^(figure2|paper)$/) {
         return path[3] "/" name

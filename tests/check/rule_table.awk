@@ -39,7 +39,8 @@ END {
     for (i = 1; i <= rule_count; i++) {
         if (all[i] in failing_test && ++failure_count <= MAX_FAILURES) {
             print "A test of " all[i] " fails. " says[all[i]]
-            print "    make step TEST=" failing_test[all[i]]
+            name = failing_test[all[i]]
+            print "    make " (name == "" ? "test-rules TEST=" all[i] : "step TEST=" name)
         }
     }
     if (failure_count > MAX_FAILURES) {

@@ -1,6 +1,7 @@
 # tree.sh - defines copy_tree(), which copies this tree for a student, and refuse_edits().
 #
-# The copy leaves out tests/mutants/ and the documents about it. That folder holds
+# The copy leaves out the sweep in tests/unit/core/, which states the rules in C.
+# It also leaves out tests/mutants/ and the documents about it. That folder holds
 # patches that insert bugs, and they would reveal the correct code. So would raft/paper/,
 # which is left out with its tests, the sample solutions in tests/e2e/labs/, and the patches
 # in cmd/examples/. An editor's backup, such as election.c~, reveals as much as its original,
@@ -27,7 +28,7 @@ refuse_edits() {
 copy_tree() { # folder
     copied=$(find Makefile LICENSE .clang-format .clangd .devcontainer .vscode \
         README.md raft kv net http cmd tests docs \
-        -type f ! -path 'tests/mutants/*' ! -path 'tests/check/mutants*' \
+        -type f ! -path 'tests/mutants/*' ! -path 'tests/check/mutants*' ! -path 'tests/unit/core/*sweep*' \
         ! -path 'raft/paper/*' ! -path 'tests/unit/paper/*' ! -path 'tests/e2e/labs/*' \
         \( ! -path 'raft/*' ! -path 'kv/*' -o -name '*.[ch]' -o -name README.md \) \
         ! -path 'cmd/examples/*.patch*' ! -path 'docs/*mutants.*' ! -path 'docs/*testing.*')
