@@ -64,7 +64,7 @@ spec:
           labelSelector: {matchLabels: {app: raftd}}
       containers:
         - name: raftd
-          image: registry.example/raftd:0.10.1
+          image: registry.example/raftd:0.10.2
           securityContext:
             allowPrivilegeEscalation: false
             capabilities: {drop: [ALL]}
