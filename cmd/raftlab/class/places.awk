@@ -46,16 +46,15 @@ function project_file(path)
     return ""
 }
 
-# Returns the lab's file whose name, without ".c", ends last in the text, or "". Thus
-# neither membership_change.c nor membership_doe_quorum.c stands for membership.c.
-function last_file_named_in(text,    i, stem, best, best_end)
+# Returns the lab's file that the text names, or "". The longest name wins, because
+# membership_change.c is not a renamed membership.c.
+function file_named_in(text,    i, stem, best)
 {
     for (i = 1; i in files; i++) {
         stem = base(files[i])
         sub(/\.c$/, "", stem)
-        if (match(" " text, "^.*[^a-z]" stem "[^a-z]") && RLENGTH > best_end) {
+        if (text ~ ("(^|[^a-z])" stem "[^a-z]") && length(files[i]) > length(best)) {
             best = files[i]
-            best_end = RLENGTH
         }
     }
     return best
@@ -68,9 +67,9 @@ function renamed_source(name,    without_title, file)
 {
     if (name !~ /\.c(\.txt)?$/ || name ~ /^tests?[-_][a-z]|[-_]tests?\.c$/) return ""
     without_title = name
-    sub(/lab[-_ ]*[0-9][-_ :]+(persistence|membership[-_ ]changes)/, "", without_title)
-    file = last_file_named_in(without_title)
-    return file != "" ? file : last_file_named_in(name)
+    sub(/lab[-_ ]*[0-9][-_ :]+(persistence|snapshot|membership)/, "", without_title)
+    file = file_named_in(without_title)
+    return file != "" ? file : file_named_in(name)
 }
 
 # A header may only have been numbered, because debug_log.h is not a renamed debug.h.

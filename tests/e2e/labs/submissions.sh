@@ -51,6 +51,10 @@ for name in 'Lab 5 Membership_doe_quorum.c' 'quorum - Lab 5 Membership changes.c
     hand_in "$name" membership.c
     files="$files raft/quorum.c" takes "$name" raft/quorum.c
 done
+for name in 'membership_change - lab5 membership.c' lab5_membership_change.c membership_change_quorum.c; do
+    hand_in "$name" membership.c
+    files="$files raft/quorum.c" takes "$name" raft/membership_change.c
+done
 hand_in membership.c {.history,__MACOSX,a/build}/membership.c $'two\nlines/membership.c'
 takes membership.c
 for name in test_my_membership.c membership_tests.c; do
