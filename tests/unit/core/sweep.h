@@ -103,9 +103,9 @@ void pass_ticks(int ticks);
 /* Reports that the leader's snapshot of this log is on S1's disk. */
 void finish_storing(struct log log);
 
-/* An error or a failed assertion in the core fails the test. But most tests
- * share their states and their first message, and one bug there would be blamed
- * on all their rules. So it fails only a test that has called this function. */
+/* An error or a failed assertion in the core fails the test, except during the
+ * setup and the first message. Most tests share those, so one bug there would
+ * be blamed on all their rules. This function removes the exception. */
 void check_every_assertion(void);
 /* raft_panic() must call this function, which does not return. */
 void sweep_on_panic(const char *what, const char *file, int line);

@@ -549,10 +549,11 @@ SWEEP_TEST(fig13_is4_every_first_chunk_is_only_stored_and_answered)
     const struct message m = receive_any_first_chunk();
 
     then(s1.effects.message_count > 0, "snapshot-reply");
-    only_if(!had_last_included_entry(m)); /* else S1 can do without it */
-    then(s1.effects.store != NULL, "store");
+    then(s1.effects.store != NULL || had_last_included_entry(m), "store");
     only_if(old.role == RAFT_FOLLOWER); /* ALL_2 */
-    then_log_and_commit_are_unchanged();
+    then_log(old.log);
+    only_if(!had_last_included_entry(m)); /* else S1 may commit that entry */
+    then_equal("commit", now.commit_index, old.commit_index);
 }
 
 SWEEP_TEST(fig13_is6_every_log_with_the_last_included_entry_is_retained)
