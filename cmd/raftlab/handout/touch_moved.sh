@@ -11,7 +11,7 @@ cd "$1"
 checksums() { find ./* -path ./build -prune -o -type f "$@" -exec cksum {} +; }
 
 if [ -f .checksums ]; then
-    checksums ! -newer .checksums | grep -vxFf .checksums |
+    checksums ! -newer .checksums | awk 'NR == FNR { old[$0] = 1 } !($0 in old)' .checksums - |
         while read -r _ _ file; do touch -c "$file"; done
 fi
 checksums >.checksums.$$ # two simulators may start at once

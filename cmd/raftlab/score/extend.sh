@@ -21,7 +21,7 @@ explain() { # program name status
         if [[ $1 == *_random ]]; then
             echo "The test never ends: look for a flood of messages, or for an endless loop."
             echo "A leader floods the network if even a duplicated reply makes it send a request."
-            echo "To check your lab 0 for that: $B/tests/figure2/test_figure2_lockstep"
+            echo "To check your lab 0: make grade && $B/tests/figure2/test_figure2_lockstep"
         else
             echo "The test never ends: look for an endless loop."
         fi

@@ -117,6 +117,7 @@ move_in() { # comment
     touch -t 200001010000 "$B/edited"
     mv "$B/edited" "$ours"
 }
+sleep 1 # make 3.81 compares whole seconds
 move_in checked
 hunt check || fail 11 "a fix that was moved into place is rejected"
 move_in saved
