@@ -18,6 +18,7 @@
 #ifndef TESTS_UNIT_CORE_SWEEP_H
 #define TESTS_UNIT_CORE_SWEEP_H
 
+#include "raft/node/core_hooks.h"
 #include "tests/unit/core/core_harness.h"
 
 /* The limits of a small state. An input may take S1 beyond the first two. */
@@ -60,6 +61,7 @@ extern struct test_server s1; /* s1.effects is what that input caused */
     static void name##_run(void **state)                  \
     {                                                     \
         (void)state;                                      \
+        core_on_panic(sweep_on_panic);                    \
         sweep(#name, name);                               \
     }                                                     \
     TEST_REGISTER(name, name##_run, NULL, teardown_sweep) \
@@ -107,7 +109,7 @@ void finish_storing(struct log log);
  * setup and the first message. Most tests share those, so one bug there would
  * be blamed on all their rules. This function removes the exception. */
 void check_every_assertion(void);
-/* raft_panic() must call this function, which does not return. */
+/* Handles a failed assertion in the core, and does not return. */
 void sweep_on_panic(const char *what, const char *file, int line);
 
 /* Fails the test unless S1 has this log, in whole or with a compacted start. */

@@ -4,54 +4,17 @@
  * made to fail in turn, and the core must return an error without losing state
  * or leaking memory.
  */
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "raft/base/memory.h"
 #include "tests/unit/core/core_snapshot.h"
-
-/* The allocation and panic functions below replace those of
- * raft/node/core_hooks.c. */
-/* The number of blocks that the core has not freed. */
-static size_t block_count;
-static size_t allocation_count;
-/* Which allocation fails, counting from 1; 0 means none. */
-static size_t failing_allocation;
-
-void *raft_realloc(void *block, size_t byte_count)
-{
-    if (++allocation_count == failing_allocation) {
-        return NULL;
-    }
-    block_count += block == NULL ? 1 : 0;
-    return realloc(block, byte_count);
-}
-
-void raft_free(void *block)
-{
-    block_count -= block == NULL ? 0 : 1;
-    free(block);
-}
-
-void raft_panic(const char *what, const char *file, int line)
-{
-    fprintf(stderr, "panic: %s (%s:%d)\n", what, file, line);
-    abort();
-}
-
-static void fail_allocation(size_t which)
-{
-    allocation_count = 0;
-    failing_allocation = which;
-}
+#include "tests/unit/core/mock_allocator.h"
 
 /* Returns true if the injected allocation failure has happened, and turns the
  * injection off. */
 static bool has_failed(void)
 {
-    const bool failed =
-        failing_allocation > 0 && allocation_count >= failing_allocation;
+    const bool failed = failing_allocation == 0;
 
     failing_allocation = 0;
     return failed;
@@ -86,7 +49,7 @@ static void check_start_without_memory(struct test_server *s,
     for (;; k++) {
         raft_destroy(s->raft);
         s->raft = raft_create(&s->settings);
-        fail_allocation(k);
+        failing_allocation = k;
         when(s, &in);
         if (!has_failed()) {
             break;
@@ -143,7 +106,7 @@ TEST_WITH(proposal_that_runs_out_of_memory_leaves_the_state_unchanged,
 
         given_full_leader(s);
         uint8_t *before = image_of(s->raft, &byte_count);
-        fail_allocation(k);
+        failing_allocation = k;
         when_proposed(s, 3, 8);
         if (!has_failed()) {
             free(before);
@@ -171,7 +134,7 @@ TEST_WITH(follower_that_runs_out_of_memory_does_not_truncate_its_log,
 
     for (;; k++) {
         given(s, &(struct given){.current_term = 5, .log_terms = "1 1 2 2"});
-        fail_allocation(k);
+        failing_allocation = k;
         when_append_entries(s, 2, 5, 2, 1, new_terms, 4);
         if (!has_failed()) {
             break;
@@ -204,7 +167,7 @@ TEST_WITH(new_leader_that_runs_out_of_memory_appends_its_no_op_later,
                              .current_term = 5,
                              .options = &options});
     when_all_persisted(s);
-    fail_allocation(1);
+    failing_allocation = 1;
     when_vote(s, 2, 5, true);
     assert_true(has_failed());
     then_role_is(s, RAFT_LEADER);
@@ -231,7 +194,7 @@ TEST_WITH(decoding_a_serialized_state_leaks_nothing_when_memory_runs_out,
     const size_t blocks = block_count;
 
     for (;; k++) {
-        fail_allocation(k);
+        failing_allocation = k;
         struct raft *clone = raft_image_decode(image, byte_count);
 
         if (!has_failed()) {
@@ -256,7 +219,7 @@ TEST_WITH(log_compaction_succeeds_even_when_memory_runs_out,
         when_all_persisted(s);
         when_append_succeeds(s, 2, 200);
         when_applied(s);
-        fail_allocation(k);
+        failing_allocation = k;
         when_snapshot_taken(s);
         /* Compaction reallocates the log's two arrays. */
         assert_int_equal(has_failed(), k <= 2);

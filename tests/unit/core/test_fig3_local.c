@@ -4,45 +4,30 @@
  * single server can check. A violation makes the core panic; these tests catch
  * the panic.
  */
-#include <stdlib.h>
 #include <string.h>
 
-#include "raft/base/memory.h"
+#include "raft/node/core_hooks.h"
 #include "tests/unit/core/core_harness.h"
 
-/* The allocation and panic functions below replace those of
- * raft/node/core_hooks.c. */
 static jmp_buf panicked;
-static bool panic_is_expected;
 
-void *raft_realloc(void *block, size_t byte_count)
+static void on_panic(const char *what, const char *file, int line)
 {
-    return realloc(block, byte_count);
-}
-
-void raft_free(void *block)
-{
-    free(block);
-}
-
-void raft_panic(const char *what, const char *file, int line)
-{
-    if (!panic_is_expected) {
-        print_error("unexpected panic: %s (%s:%d)\n", what, file, line);
-        abort();
-    }
+    (void)what;
+    (void)file;
+    (void)line;
     longjmp(panicked, 1);
 }
 
 #define assert_panics(statement)                  \
     do {                                          \
         volatile bool panics = true;              \
-        panic_is_expected = true;                 \
+        core_on_panic(on_panic);                  \
         if (setjmp(panicked) == 0) {              \
             statement;                            \
             panics = false;                       \
         }                                         \
-        panic_is_expected = false;                \
+        core_on_panic(NULL);                      \
         if (!panics) {                            \
             fail_msg("no panic: %s", #statement); \
         }                                         \

@@ -4,30 +4,8 @@
  * runs out. A change that cannot start has no effect, and one that cannot
  * continue resumes later.
  */
-#include <stdlib.h>
-
-#include "raft/base/memory.h"
 #include "tests/unit/core/core_harness.h"
-
-/* The allocation and panic functions below replace those of
- * raft/node/core_hooks.c. */
-static bool there_is_memory = true;
-
-void *raft_realloc(void *block, size_t byte_count)
-{
-    return there_is_memory ? realloc(block, byte_count) : NULL;
-}
-
-void raft_free(void *block)
-{
-    free(block);
-}
-
-void raft_panic(const char *what, const char *file, int line)
-{
-    print_error("panic: %s (%s:%d)\n", what, file, line);
-    abort();
-}
+#include "tests/unit/core/mock_allocator.h"
 
 static void given_leader(struct test_server *s, uint32_t rounds)
 {
@@ -44,9 +22,9 @@ SERVER_TEST(membership_change_that_runs_out_of_memory_has_no_effect, s)
 {
     for (uint32_t rounds = 0; rounds <= 1; rounds++) {
         given_leader(s, rounds);
-        there_is_memory = false;
+        out_of_memory = true;
         when_change(s, 7, "1 2 3 4");
-        there_is_memory = true;
+        out_of_memory = false;
         assert_int_equal(s->error, RAFT_ENOMEM);
         t_u64_eq(s->effects.change_id, 0);
         t_u64_eq(fired(s, MB_3) + fired(s, MB_5), 0);
@@ -65,12 +43,12 @@ SERVER_TEST(c_new_is_appended_once_memory_is_available_again, s)
     given_leader(s, 1);
     when_change(s, 7, "1 2");
     when_all_persisted(s);
-    there_is_memory = false;
+    out_of_memory = true;
     when_append_succeeds(s, 2, 2);
     then_config_is(s->raft, "1b,2b,3o");
     when_ticks(s, 1);
     then_config_is(s->raft, "1b,2b,3o");
-    there_is_memory = true;
+    out_of_memory = false;
     when_ticks(s, 1);
     then_config_is(s->raft, "1o,2o*");
     when_all_persisted(s);

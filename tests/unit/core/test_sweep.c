@@ -7,9 +7,6 @@
  * asserts only what the paper prescribes. A tag beside an only_if() names the
  * rule whose test judges the skipped cases.
  */
-#include <stdlib.h>
-
-#include "raft/base/memory.h"
 #include "tests/unit/core/sweep.h"
 
 static int min(int a, int b)
@@ -601,21 +598,4 @@ SWEEP_TEST(no_small_message_fails_an_assertion_or_goes_unanswered)
     } else if (m.type == RAFT_APPEND_ENTRIES) {
         then(sent_count(&s1, RAFT_APPEND_ENTRIES_RESULT, 2) > 0, "reply>2");
     }
-}
-
-/* These three functions replace those of raft/node/core_hooks.c. */
-void *raft_realloc(void *block, size_t byte_count)
-{
-    return realloc(block, byte_count);
-}
-
-void raft_free(void *block)
-{
-    free(block);
-}
-
-void raft_panic(const char *what, const char *file, int line)
-{
-    sweep_on_panic(what, file, line);
-    abort(); /* not reached */
 }
