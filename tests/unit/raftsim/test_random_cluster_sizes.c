@@ -9,37 +9,21 @@
  */
 #include "tests/t.h"
 
-#include <stdlib.h>
-
-#include "cmd/raftsim/random/chaos_internal.h"
+#include "tests/unit/raftsim/chaos_fixture.h"
 
 static struct chaos *create_run(size_t count)
 {
-    struct chaos *chaos = calloc(1, sizeof(*chaos));
+    struct cluster_settings settings = {.server_count = count,
+                                        .options = raft_options_default,
+                                        .election_ticks_min = 10,
+                                        .election_ticks_max = 20,
+                                        .heartbeat_ticks = 2};
 
-    assert_non_null(chaos);
-    chaos->settings = (struct cluster_settings){.server_count = count,
-                                                .options = raft_options_default,
-                                                .election_ticks_min = 10,
-                                                .election_ticks_max = 20,
-                                                .heartbeat_ticks = 2};
-    chaos->settings.options.catch_up_rounds = 0; /* skip the learner phase */
+    settings.options.catch_up_rounds = 0; /* skip the learner phase */
+    struct chaos *chaos = chaos_fixture_create(settings);
+
     chaos->profile.vary_cluster_size = true;
-    chaos->history = history_create();
-    driver_start(
-        &chaos->driver, &chaos->settings, false,
-        &(struct cluster_listener){.self = chaos, .on_event = chaos_on_event});
-    for (size_t i = 0; i < count; i++) {
-        chaos->servers[i].percent = 100;
-    }
     return chaos;
-}
-
-static void destroy_run(struct chaos *chaos)
-{
-    cluster_destroy(chaos->driver.cluster);
-    history_destroy(chaos->history);
-    free(chaos);
 }
 
 /* Runs without faults until no membership change is in progress, and returns
@@ -88,7 +72,7 @@ TEST(membership_changes_cycle_through_clusters_of_1_3_5_and_2_servers)
     }
     (void)wait_for_leader(chaos);
     t_u64_eq(chaos->totals.counts[CHAOS_CHANGES], 8);
-    destroy_run(chaos);
+    chaos_fixture_destroy(chaos);
 }
 
 TEST(random_membership_change_uses_no_more_servers_than_the_simulation_has)
@@ -97,7 +81,7 @@ TEST(random_membership_change_uses_no_more_servers_than_the_simulation_has)
 
     check_next_change(chaos, 1, true);
     check_next_change(chaos, 3, false);
-    destroy_run(chaos);
+    chaos_fixture_destroy(chaos);
 }
 
 /* The first request goes to a follower, which rejects it. The next request must
@@ -110,5 +94,5 @@ TEST(rejected_membership_change_is_retried_with_the_same_cluster_size)
     assert_false(chaos_change_membership_at(chaos, (leader + 1) % 5));
     t_u64_eq(chaos->size_changes_begun, 0);
     check_next_change(chaos, 1, true);
-    destroy_run(chaos);
+    chaos_fixture_destroy(chaos);
 }

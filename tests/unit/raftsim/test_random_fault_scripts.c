@@ -10,9 +10,7 @@
  */
 #include "tests/t.h"
 
-#include <stdlib.h>
-
-#include "cmd/raftsim/random/chaos_internal.h"
+#include "tests/unit/raftsim/chaos_fixture.h"
 
 enum { SERVERS = 4, EVENTS = 4000 };
 
@@ -20,30 +18,20 @@ enum { SERVERS = 4, EVENTS = 4000 };
  * entries. */
 static struct chaos *create_run_with(bool check_quorum)
 {
-    struct chaos *chaos = calloc(1, sizeof(*chaos));
-    struct raft_options options = raft_options_default;
+    struct cluster_settings settings = {.server_count = SERVERS,
+                                        .options = raft_options_default,
+                                        .election_ticks_min = 10,
+                                        .election_ticks_max = 20,
+                                        .heartbeat_ticks = 2};
 
-    assert_non_null(chaos);
-    options.keep_entries = 0; /* lagging followers need a snapshot */
-    options.check_quorum = check_quorum;
-    chaos->settings = (struct cluster_settings){.server_count = SERVERS,
-                                                .options = options,
-                                                .election_ticks_min = 10,
-                                                .election_ticks_max = 20,
-                                                .heartbeat_ticks = 2};
+    settings.options.keep_entries = 0; /* lagging followers need a snapshot */
+    settings.options.check_quorum = check_quorum;
+    struct chaos *chaos = chaos_fixture_create(settings);
+
     chaos->profile = (struct chaos_profile){.max_in_flight = 40,
                                             .cuts = true,
                                             .change = 1,
                                             .client_timeout_ticks = 10};
-    chaos->history = history_create();
-    driver_start(
-        &chaos->driver, &chaos->settings, false,
-        &(struct cluster_listener){.self = chaos,
-                                   .on_event = chaos_on_event,
-                                   .read_answered = chaos_on_read_answered});
-    for (size_t i = 0; i < SERVERS; i++) {
-        chaos->servers[i].percent = 100;
-    }
     while (chaos_leader(chaos, (1u << SERVERS) - 1) != 0) {
         driver_tick(&chaos->driver, 0, 1);
         for (size_t i = chaos->driver.cluster->network.count; i > 0; i--) {
@@ -103,13 +91,6 @@ static uint64_t rule_count(const struct chaos *chaos, enum raft_rule rule)
     return totals.rules[rule].taken;
 }
 
-static void destroy_run(struct chaos *chaos)
-{
-    cluster_destroy(chaos->driver.cluster);
-    history_destroy(chaos->history);
-    free(chaos);
-}
-
 /* ---- Tests --------------------------------------------------------------- */
 
 TEST(fault_script_sends_a_snapshot_to_a_follower_that_has_its_entries)
@@ -129,7 +110,7 @@ TEST(fault_script_sends_a_snapshot_to_a_follower_that_has_its_entries)
             assert_false(chaos->driver.cluster->servers[i].manual_snapshots);
         }
         kept += rule_count(chaos, IS_6);
-        destroy_run(chaos);
+        chaos_fixture_destroy(chaos);
     }
     assert_true(kept >= 10);
 }
@@ -154,7 +135,7 @@ TEST(fault_script_lets_only_heartbeats_reach_one_follower)
     chaos->clock = chaos->fault_script.until;
     assert_false(chaos_step_fault_script(chaos)); /* the script times out */
     t_u64_eq(chaos_count_held(chaos), 0);
-    destroy_run(chaos);
+    chaos_fixture_destroy(chaos);
 }
 
 TEST(fault_script_makes_a_server_discard_its_log_for_a_snapshot)
@@ -173,7 +154,7 @@ TEST(fault_script_makes_a_server_discard_its_log_for_a_snapshot)
             run_script_to_end(chaos);
         }
         discarded += rule_count(chaos, IS_7);
-        destroy_run(chaos);
+        chaos_fixture_destroy(chaos);
     }
     assert_true(discarded >= 10);
 }
@@ -195,7 +176,7 @@ TEST(fault_script_delays_a_leadership_transfer_until_it_is_abandoned)
         reads_at_old_leader += chaos->totals.counts[CHAOS_LEASES];
         t_u64_eq(chaos->totals.counts[CHAOS_LATE_TRANSFERS],
                  rule_count(chaos, TR_2));
-        destroy_run(chaos);
+        chaos_fixture_destroy(chaos);
     }
     assert_true(late >= 10);
     assert_true(reads_at_old_leader >= 10);
@@ -213,7 +194,7 @@ TEST(fault_script_causes_a_read_from_a_deposed_leader)
         assert_int_equal(chaos->fault_script.kind, FAULT_SCRIPT_LEASE);
         run_script_to_end(chaos);
         replaced += chaos->totals.counts[CHAOS_LEASES];
-        destroy_run(chaos);
+        chaos_fixture_destroy(chaos);
     }
     assert_true(replaced >= 15);
 }
@@ -236,5 +217,5 @@ TEST(fault_script_starts_only_if_its_preconditions_hold)
     driver_crash(&chaos->driver, 0, NULL);
     chaos_start_fault_script(chaos, FAULT_SCRIPT_SNAPSHOT_RACE);
     assert_int_equal(chaos->fault_script.kind, FAULT_SCRIPT_NONE);
-    destroy_run(chaos);
+    chaos_fixture_destroy(chaos);
 }

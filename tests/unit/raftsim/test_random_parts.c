@@ -5,29 +5,19 @@
  */
 #include "tests/t.h"
 
-#include <stdlib.h>
-
-#include "cmd/raftsim/random/chaos_internal.h"
+#include "tests/unit/raftsim/chaos_fixture.h"
 #include "tests/unit/raftsim/text_pattern.h"
 
 /* Creates a cluster of `count` servers, and elects S1. */
 static struct chaos *create_run(size_t count)
 {
-    struct chaos *chaos = calloc(1, sizeof(*chaos));
+    const struct cluster_settings settings = {.server_count = count,
+                                              .options = raft_options_paper,
+                                              .election_ticks_min = 50,
+                                              .election_ticks_max = 50,
+                                              .heartbeat_ticks = 1};
+    struct chaos *chaos = chaos_fixture_create(settings);
 
-    assert_non_null(chaos);
-    chaos->settings = (struct cluster_settings){.server_count = count,
-                                                .options = raft_options_paper,
-                                                .election_ticks_min = 50,
-                                                .election_ticks_max = 50,
-                                                .heartbeat_ticks = 1};
-    chaos->history = history_create();
-    driver_start(&chaos->driver, &chaos->settings, false,
-                 &(struct cluster_listener){
-                     .self = chaos, .read_answered = chaos_on_read_answered});
-    for (size_t i = 0; i < count; i++) {
-        chaos->servers[i].percent = 100;
-    }
     driver_tick(&chaos->driver, 0, 50);
     while (chaos->driver.cluster->network.count > 0) {
         driver_deliver(&chaos->driver, 0);
@@ -52,13 +42,6 @@ static void run_ticks(struct chaos *chaos, size_t count)
     }
 }
 
-static void destroy_run(struct chaos *chaos)
-{
-    cluster_destroy(chaos->driver.cluster);
-    history_destroy(chaos->history);
-    free(chaos);
-}
-
 /* ---- Pauses -------------------------------------------------------------- */
 
 /* The disk would finish the write after two ticks. The paused server must not
@@ -80,7 +63,7 @@ TEST(paused_server_handles_no_input)
     /* The server resumes, and its disk write completes. */
     run_ticks(chaos, 3);
     t_u64_eq(server->disk.write_count, 0);
-    destroy_run(chaos);
+    chaos_fixture_destroy(chaos);
 }
 
 TEST(pause_is_counted_in_the_statistics_only_once_the_server_resumes)
@@ -101,7 +84,7 @@ TEST(pause_is_counted_in_the_statistics_only_once_the_server_resumes)
     driver_crash(&chaos->driver, 0, NULL); /* the server never resumes */
     run_ticks(chaos, 5);
     t_u64_eq(*pauses, 1);
-    destroy_run(chaos);
+    chaos_fixture_destroy(chaos);
 }
 
 /* ---- The final reads ----------------------------------------------------- */
@@ -120,7 +103,7 @@ TEST(unanswered_reads_at_the_end_of_a_run_are_a_liveness_violation)
     driver_cut(&chaos->driver, 1, 2);
     assert_false(chaos_serves_reads(chaos, 3));
     assert_int_equal(chaos->verdict.problem, CHAOS_LIVENESS_VIOLATION);
-    destroy_run(chaos);
+    chaos_fixture_destroy(chaos);
 }
 
 /* put() writes a value without recording the write in the clients' history. The
@@ -137,5 +120,5 @@ TEST(reads_at_the_end_of_a_run_are_checked_for_linearizability)
         history_is_linearizable(chaos->history, violation, sizeof(violation)));
     assert_text_matches(violation,
                         "Linearizable: ...never written (key 1, value 257)");
-    destroy_run(chaos);
+    chaos_fixture_destroy(chaos);
 }
