@@ -29,10 +29,6 @@ setup_body() { # leader's id, leader's node, the other nodes
         \"clientRaftAddrs\":[$raft_list],\"clientIds\":[$id_list],
         \"comment\":\"as the demo's own clients send it\"}"
 }
-post() { # node, path, body
-    request -XPOST -H 'Content-Type: application/json' \
-        "http://${http[$1]}$2" -d "$3"
-}
 all_name_leader() { # node
     local i
     for i in "${!pid[@]}"; do

@@ -6,15 +6,9 @@
 # shellcheck source-path=SCRIPTDIR source=lib/e2e.bash
 . "$(dirname "$0")/lib/e2e.bash"
 
-restart_without_peers() { # node
-    "$RAFTD" -id "node$1" -haddr "${http[$1]}" -raddr "${raft[$1]}" "${timing_flags[@]}" \
-        "${directory[$1]}" </dev/null 2>>"${log[$1]}" &
-    pid[$1]=$!
-}
-
 start_elsewhere() { # node; the member keeps its directory
     prepare_node "$1"
-    restart_without_peers "$1"
+    start_without_peers "$1"
 }
 
 lists_new_addresses() { # node
@@ -63,7 +57,7 @@ for i in 1 2 3; do
 done
 start_elsewhere "${movers[0]}"
 start_elsewhere "${movers[1]}"
-restart_without_peers "$stays"
+start_without_peers "$stays"
 expect_new_addresses "two members move at once"
 
 # Each round restarts four randomly chosen members, without waiting for the cluster in
@@ -83,7 +77,7 @@ for ((round = 0; round < ${MOVE_ROUNDS:-1}; round++)); do
         member=$((drawn + 1))
         kill_node $member
         ((member == stays)) || prepare_node $member
-        restart_without_peers $member
+        start_without_peers $member
         draw 3
         sleep "0.$drawn"
     done
@@ -93,7 +87,7 @@ done
 # A leader that has moved records its new address even if it first fails to add a server.
 for i in 1 2 3; do kill_node $i; done
 rm -rf "${directory[1]}"
-restart_without_peers 1
+start_without_peers 1
 expect_eventual_body "a write to a lone server" true -XPUT -d 1 "http://${http[1]}/v1/kv/key"
 kill_node 1
 start_elsewhere 1

@@ -8,12 +8,6 @@
 # Short timeouts, because even a lone server elects itself only when its timer expires.
 timing_flags=(--election-timeout 300-600 --heartbeat 50)
 
-# Starts a node without --peers. On an empty directory, it bootstraps its own cluster.
-start_without_peers() { # node
-    "$RAFTD" -id "node$1" -haddr "${http[$1]}" -raddr "${raft[$1]}" \
-        "${timing_flags[@]}" "${directory[$1]}" </dev/null 2>>"${log[$1]}" &
-    pid[$1]=$!
-}
 # Bootstraps a new one-server cluster on new ports, and waits until it is ready.
 bootstrap_one_node_cluster() { # node
     prepare_node "$1"
