@@ -51,7 +51,8 @@ for name in 'Lab 5 Membership_doe_quorum.c' 'quorum - Lab 5 Membership changes.c
     hand_in "$name" membership.c
     files="$files raft/quorum.c" takes "$name" raft/quorum.c
 done
-for name in 'membership_change - lab5 membership.c' lab5_membership_change.c membership_change_quorum.c; do
+for name in 'membership_change - lab5 membership.c' lab5_membership_change.c membership_change_quorum.c \
+    'lab5_membership_change - Lab 5 Membership.c'; do
     hand_in "$name" membership.c
     files="$files raft/quorum.c" takes "$name" raft/membership_change.c
 done
