@@ -154,7 +154,7 @@ wait_until 20 is_refusing 2 || fail "a copy does not learn of the one that conta
 
 # A copy that does not search stops the original only with --peers, or if --join names it.
 for i in 1 2; do kill_node "$i"; done
-for flags in "-join ${http[3]}" "-join ${http[3]},${http[2]}" "--peers $peers"; do
+for flags in "-join ${http[3]}" "-join ${http[3]},${http[2]}" "-join ${raft[2]}" "--peers $peers"; do
     restore_and_copy
     # shellcheck disable=SC2086 # two words
     start_without_peers 1 $flags
