@@ -66,7 +66,7 @@ function file_named_in(text,    i, stem, best)
 function renamed_source(name,    without_title, file)
 {
     if (name !~ /\.c(\.txt)?$/ || name ~ /^tests?[-_][a-z]|[-_]tests?\.c$/) return ""
-    if (name ~ /membership_change[^a-z]/) return file_named_in(name) # not part of a title
+    if (name ~ /membership_change[^a-z]/) return file_named_in(name) # it begins like a title
     without_title = name
     sub(/lab[-_ ]*[0-9][-_ :]+(persistence|snapshot|membership)/, "", without_title)
     file = file_named_in(without_title)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT
  *
  * mock_allocator.h - counts the core's allocations, and makes them fail. It
- * replaces raft/node/core_hooks.c, so only a test file may include it.
+ * replaces raft/node/core_hooks.c, so only a test_* file may include it.
  */
 #ifndef TESTS_UNIT_CORE_MOCK_ALLOCATOR_H
 #define TESTS_UNIT_CORE_MOCK_ALLOCATOR_H

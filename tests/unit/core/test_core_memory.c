@@ -10,8 +10,8 @@
 #include "tests/unit/core/core_snapshot.h"
 #include "tests/unit/core/mock_allocator.h"
 
-/* Returns true if the injected allocation failure has happened, and turns the
- * injection off. */
+/* Call this after setting failing_allocation. Returns true if that allocation
+ * has failed, and turns the injection off. */
 static bool has_failed(void)
 {
     const bool failed = failing_allocation == 0;

@@ -18,15 +18,6 @@ enum { CLUSTER = 77, OTHER_CLUSTER = 78 };
 
 static const char dead_address[] = "127.0.0.1:1";
 
-static void add_member(struct raft_config *config, raft_server_id id,
-                       const char *address)
-{
-    struct raft_member *member = &config->members[config->member_count++];
-
-    *member = (struct raft_member){.id = id, .in_old = true};
-    snprintf(member->address, sizeof(member->address), "%s", address);
-}
-
 static struct net_peer_stats peer_of(const struct test_peer *test_peer)
 {
     struct net_peer_stats peer = {0};
@@ -43,8 +34,8 @@ NET_TEST(moved_member_is_reached_at_the_address_that_it_announces)
     struct test_peer *moves = test_peer_create_open(2, CLUSTER);
     struct raft_config config = {0};
 
-    add_member(&config, 1, stays->listen);
-    add_member(&config, 2, dead_address);
+    test_config_add(&config, 1, stays->listen, true, false);
+    test_config_add(&config, 2, dead_address, true, false);
     test_peer_configure(stays, &config);
     test_peer_configure(moves, &config);
     UNTIL(test_peer_connected(stays, 2) && test_peer_connected(moves, 1));
@@ -68,8 +59,8 @@ NET_TEST(members_that_all_moved_find_each_other_at_fallback_addresses)
     struct test_peer *b = test_peer_create_open(2, CLUSTER);
     struct raft_config config = {0};
 
-    add_member(&config, 1, b->listen);
-    add_member(&config, 2, a->listen);
+    test_config_add(&config, 1, b->listen, true, false);
+    test_config_add(&config, 2, a->listen, true, false);
     net_add_hint(a->net, a->listen);
     net_add_hint(a->net, b->listen);
     net_add_hint(b->net, a->listen);
@@ -95,8 +86,8 @@ NET_TEST(address_that_is_spelled_differently_is_not_reported_as_a_move)
                      5);
     snprintf(alias, sizeof(alias), "%u.%u.%u:%u", host[0], host[1],
              256 * host[2] + host[3], port);
-    add_member(&config, 1, stays->listen);
-    add_member(&config, 2, alias);
+    test_config_add(&config, 1, stays->listen, true, false);
+    test_config_add(&config, 2, alias, true, false);
     for (unsigned times = 0; times < 2; times++) {
         test_peer_close(returning);
         test_peer_configure(stays, &config);
@@ -118,9 +109,9 @@ NET_TEST(peer_at_a_fallback_address_is_not_mistaken_for_a_members_replacement)
     struct test_peer *c = test_peer_create_open(3, CLUSTER);
     struct raft_config config = {0};
 
-    add_member(&config, 2, dead_address);
+    test_config_add(&config, 2, dead_address, true, false);
     /* Server 1 has moved too, which makes it try hints. */
-    add_member(&config, 1, "127.0.0.1:2");
+    test_config_add(&config, 1, "127.0.0.1:2", true, false);
     net_add_hint(a->net, c->listen);
     test_peer_configure(a, &config);
     UNTIL(strstr(c->all_logs, "tried to reach server") != NULL);
@@ -138,7 +129,7 @@ NET_TEST(server_recognizes_itself_when_it_dials_its_configured_address)
     struct test_peer *a = test_peer_create_open(1, CLUSTER);
     struct raft_config config = {0};
 
-    add_member(&config, 1, a->listen);
+    test_config_add(&config, 1, a->listen, true, false);
     net_set_addresses(a->net, dead_address, "127.0.0.1:80");
     test_peer_configure(a, &config);
     UNTIL(peer_of(a).responder_id == 1);
@@ -151,8 +142,8 @@ NET_TEST(server_that_has_not_moved_does_not_dial_fallback_addresses)
     struct test_peer *c = test_peer_create_open(3, CLUSTER);
     struct raft_config config = {0};
 
-    add_member(&config, 1, a->listen);
-    add_member(&config, 2, c->listen);
+    test_config_add(&config, 1, a->listen, true, false);
+    test_config_add(&config, 2, c->listen, true, false);
     net_add_hint(a->net, b->listen);
     test_peer_configure(a, &config);
     UNTIL(test_peer_rejected(c) >= 4);

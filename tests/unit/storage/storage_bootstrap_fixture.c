@@ -132,3 +132,8 @@ void bootstrap_fixture_assert_identity(struct storage_fixture *fixture,
     t_u64_eq(identity.cluster_id, cluster_id);
     assert_int_equal(identity.is_provisional, is_provisional);
 }
+
+bool bootstrap_fixture_finalize(struct storage_fixture *fixture)
+{
+    return storage_finalize_cluster_id(fixture->storage, &fixture->error) == 0;
+}

@@ -20,6 +20,8 @@ enum { BOOTSTRAPPED_CLUSTER = 77 };
  * the storage open, but does not load the log. */
 void bootstrap_fixture_bootstrap(struct storage_fixture *fixture,
                                  bool is_provisional);
+/* Makes the cluster ID permanent. Returns false on an error. */
+bool bootstrap_fixture_finalize(struct storage_fixture *fixture);
 
 /* Creates a fixture whose disk has every kind of file: log segments up to index
  * 15, a term and vote, a snapshot, corrupt snapshots, and notes.txt, which does
