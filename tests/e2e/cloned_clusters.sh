@@ -43,7 +43,7 @@ for flags in "-join ${http[1]},${http[2]},${http[3]}" "--peers $peers"; do
     restore 1 2 3
     for i in 1 2 3; do
         # shellcheck disable=SC2086 # two words
-        start_without_peers "$i" $flags
+        start_with_flags "$i" $flags
     done
     wait_until 20 form_one_cluster 1 2 3 || fail "$flags: the nodes do not form one cluster"
     write_own_name 2
@@ -54,7 +54,7 @@ done
 
 # ---- Of two restored servers that have accepted writes, only one keeps serving ---
 restore 1 2
-for i in 1 2; do start_without_peers "$i"; done
+for i in 1 2; do start_with_flags "$i"; done
 wait_ready 20 || fail "the restored nodes do not become ready on their own"
 start_uninitialized 4 -bootstrap
 wait_until 10 is_ready 4 || fail "node 4 does not become ready"
@@ -70,7 +70,7 @@ for i in 1 2; do
     assert_equal "a write to node $i, which has no peers" "$status" 200
 done
 for i in 1 2; do kill_node "$i"; done
-for i in 1 2; do start_without_peers "$i" -join "${http[1]},${http[2]}"; done
+for i in 1 2; do start_with_flags "$i" -join "${http[1]},${http[2]}"; done
 one_rejects_requests() {
     grep -l "rejecting all requests" "${log[1]}" "${log[2]}" >"$work/refuses"
 }
@@ -95,7 +95,7 @@ assert_matches "the other node's /readyz" "$status:$body" "503:${http[stays]} *s
 # ---- A freshly restored server joins one that has accepted writes --------------
 kill_node "$refuses"
 restore "$refuses"
-start_without_peers "$refuses" -join "${http[stays]}"
+start_with_flags "$refuses" -join "${http[stays]}"
 wait_until 20 form_one_cluster 1 2 || fail "a restored server does not join the one with writes"
 assert_equal "the joined node has the other's write" "$(read_value "$refuses")" "200:node$stays"
 
@@ -124,7 +124,7 @@ for flags in "-join ${http[1]},${http[2]},${http[3]}" "--peers $peers"; do
     restore_and_copy
     for i in 1 2 3; do
         # shellcheck disable=SC2086 # two words
-        start_without_peers "$i" $flags
+        start_with_flags "$i" $flags
     done
     wait_until 20 only_one_serves || fail "$flags: the copies serve as separate clusters"
     write_own_name "$stays"
@@ -136,9 +136,9 @@ done
 
 # The original does not search, so it wins. No copy may take over when it stops.
 restore_and_copy
-start_without_peers 1
+start_with_flags 1
 wait_until 20 is_ready 1 || fail "the original does not serve"
-for i in 2 3; do start_without_peers "$i" -join "${http[1]},${http[2]},${http[3]}"; done
+for i in 2 3; do start_with_flags "$i" -join "${http[1]},${http[2]},${http[3]}"; done
 wait_until 20 only_one_serves || fail "a copy serves beside an original that does not search"
 kill_node 1
 sleep 2 # the copies search once a second
@@ -148,8 +148,8 @@ for i in 2 3; do kill_node "$i"; done
 # Only the winner knows the other's address, and its connection must tell the loser.
 restore_and_copy
 pick_free_port
-start_without_peers 1 -join "${http[2]}"
-start_without_peers 2 -join "$host:$port"
+start_with_flags 1 -join "${http[2]}"
+start_with_flags 2 -join "$host:$port"
 wait_until 20 is_refusing 2 || fail "a copy does not learn of the one that contacts it"
 
 # A copy that does not search stops the original only with --peers, or if --join names it.
@@ -157,9 +157,9 @@ for i in 1 2; do kill_node "$i"; done
 for flags in "-join ${http[3]}" "-join ${http[3]},${http[2]}" "-join ${raft[2]}" "--peers $peers"; do
     restore_and_copy
     # shellcheck disable=SC2086 # two words
-    start_without_peers 1 $flags
+    start_with_flags 1 $flags
     wait_until 20 is_ready 1 || fail "$flags: the original does not serve"
-    start_without_peers 2
+    start_with_flags 2
     wait_until 20 is_ready 2 || fail "$flags: the copy does not serve"
     if [[ $flags == "-join ${http[3]}" ]]; then
         sleep 3 # the original searches once a second

@@ -22,7 +22,7 @@ for ms in 000 010 020 040 080; do
     in_background request -XPUT "http://${http[1]}/cluster" -d "$(members_json 1 2)"
     sleep "0.$ms"
     kill_node 2
-    start_without_peers 2
+    start_with_flags 2
     wait_until 10 is_up 2 || fail "killed after $ms ms: node 2 does not restart"
     request "http://${http[2]}/cluster"
     [[ $body == *"\"cluster\":\"$own\""* || $body == *"\"cluster\":\"$ours\""* ]] ||

@@ -8,7 +8,7 @@
 
 start_elsewhere() { # node; the member keeps its directory
     prepare_node "$1"
-    start_without_peers "$1"
+    start_with_flags "$1"
 }
 
 lists_new_addresses() { # node
@@ -57,7 +57,7 @@ for i in 1 2 3; do
 done
 start_elsewhere "${movers[0]}"
 start_elsewhere "${movers[1]}"
-start_without_peers "$stays"
+start_with_flags "$stays"
 expect_new_addresses "two members move at once"
 
 # Each round restarts four randomly chosen members, without waiting for the cluster in
@@ -77,7 +77,7 @@ for ((round = 0; round < ${MOVE_ROUNDS:-1}; round++)); do
         member=$((drawn + 1))
         kill_node $member
         ((member == stays)) || prepare_node $member
-        start_without_peers $member
+        start_with_flags $member
         draw 3
         sleep "0.$drawn"
     done
@@ -87,7 +87,7 @@ done
 # A leader that has moved records its new address even if it first fails to add a server.
 for i in 1 2 3; do kill_node $i; done
 rm -rf "${directory[1]}"
-start_without_peers 1
+start_with_flags 1
 expect_eventual_body "a write to a lone server" true -XPUT -d 1 "http://${http[1]}/v1/kv/key"
 kill_node 1
 start_elsewhere 1

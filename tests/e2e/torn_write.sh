@@ -11,7 +11,7 @@
 . "$(dirname "$0")/lib/standalone.bash"
 
 start_again() {
-    start_without_peers 1
+    start_with_flags 1
     wait_until 10 is_ready 1 || fail "node 1 does not become ready again"
 }
 

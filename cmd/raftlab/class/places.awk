@@ -60,13 +60,13 @@ function file_named_in(text,    i, stem, best)
     return best
 }
 
-# Returns the lab's file that was renamed to something like "election (1).c",
-# "election.c.txt" or "doe_12_34_election-1.c", or "". A test is no such file. The lab's
-# title, as in "election - Lab 3 Persistence.c", counts only if nothing else names a file.
+# Returns the lab's file that was renamed to something like "election (1).c", "election.c.txt" or
+# "doe_12_34_election-1.c", or "". A test is no such file. The lab's title, as in "election - Lab 3
+# Persistence.c", counts only if nothing else names a file. "lab5_membership_change" is not a title.
 function renamed_source(name,    without_title, file)
 {
     if (name !~ /\.c(\.txt)?$/ || name ~ /^tests?[-_][a-z]|[-_]tests?\.c$/) return ""
-    if (name ~ /membership_change[^a-z]/) return file_named_in(name) # it begins like a title
+    if (name ~ /membership_change[^a-z]/) return file_named_in(name)
     without_title = name
     sub(/lab[-_ ]*[0-9][-_ :]+(persistence|snapshot|membership)/, "", without_title)
     file = file_named_in(without_title)

@@ -12,7 +12,7 @@ timing_flags=(--election-timeout 300-600 --heartbeat 50)
 bootstrap_one_node_cluster() { # node
     prepare_node "$1"
     rm -rf "${directory[$1]}"
-    start_without_peers "$1"
+    start_with_flags "$1"
     wait_until 10 is_ready "$1" || fail "node $1 does not bootstrap a cluster"
 }
 
