@@ -167,6 +167,16 @@ static bool on_majority(const struct checker *checker,
     return holder_count > voter_count / 2;
 }
 
+/* Returns true if the entry is on the disks of a quorum of `config`. */
+static bool on_quorum(const struct checker *checker,
+                      const struct raft_config *config, raft_index index,
+                      raft_term term)
+{
+    return on_majority(checker, config, false, index, term) &&
+           (!config->is_joint ||
+            on_majority(checker, config, true, index, term));
+}
+
 /* Finds the first acknowledged entry that is no longer on a majority of
  * disks. */
 raft_index checker_lost_index(const struct checker *checker)
@@ -217,10 +227,14 @@ static void see_first_commit(struct checker *checker, size_t server_index,
                      "S%llu committed entry %llu before any leader did",
                      (ull)server->id, (ull)index);
     }
+    /* In one step, a leader may commit C_old,new, append C_new, and commit
+     * later entries under C_new. C_old,new itself needs both majorities. */
+    const bool may_use_c_new = config->is_joint && index > config->index;
+
     if (server->disk != NULL &&
-        (!on_majority(checker, config, false, index, entry->term) ||
-         (config->is_joint &&
-          !on_majority(checker, config, true, index, entry->term)))) {
+        !on_quorum(checker, config, index, entry->term) &&
+        !(may_use_c_new &&
+          on_quorum(checker, raft_config_of(core), index, entry->term))) {
         checker_fail(
             checker, "Fig2:LDR.4",
             "S%llu committed entry %llu, which is not on a majority of disks",
