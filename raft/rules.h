@@ -30,7 +30,7 @@ enum raft_rule_kind {
  * quoted from Figure 3, in shortened form. */
 /* clang-format off */
 #define RAFT_RULES(X) \
-  X(PS_1,  "Fig2:PS.1",  GUARD, "A server writes current_term, voted_for and its log to stable storage before it responds.") \
+  X(PS_1,  "Fig2:PS.1",  GUARD, "A server delays its response until current_term, voted_for and its log are on stable storage.") \
   X(PS_2,  "Fig2:PS.2",  ACT,   "A candidate counts its own vote only once it is on disk. (Our addition to Figure 2.)") \
   X(PS_3,  "Fig2:PS.3",  ACT,   "A leader counts its own copy of an entry only once it is on disk. (Dissertation 10.2.1, not Figure 2.)") \
   X(ALL_1, "Fig2:ALL.1", ACT,   "Entries up to commit_index are applied to the state machine, in order.") \
@@ -58,9 +58,9 @@ enum raft_rule_kind {
   X(RT_1,  "Sec52:RT.1", ACT,   "Each election timeout is chosen at random.") \
   X(BT_1,  "Sec53:BT.1", GUARD, "An AppendEntries rejection names the conflicting term, and the leader moves next_index back past that term.") \
   X(UP_1,  "Sec541:UP.1",GUARD, "A candidate's log must be as up to date as the voter's: compare the last entries' terms, then the lengths.") \
-  X(CM_1,  "Sec542:CM.1",GUARD, "A leader never commits an earlier term's entry by counting replicas.") \
+  X(CM_1,  "Sec542:CM.1",GUARD, "A leader commits only its own term's entries by counting replicas.") \
   X(MB_1,  "Sec6:MB.1",  ACT,   "A server uses the latest configuration in its log, whether or not it is committed.") \
-  X(MB_2,  "Sec6:MB.2",  GUARD, "A membership change waits until the last one and a current-term entry are committed. (Not in the paper.)") \
+  X(MB_2,  "Sec6:MB.2",  GUARD, "A membership change starts only if the last one and a current-term entry are committed. (Not in the paper.)") \
   X(MB_3,  "Sec6:MB.3",  ACT,   "New servers receive the log as non-voting learners until they have caught up.") \
   X(MB_4,  "Sec6:MB.4",  GUARD, "A learner becomes a voter only once it can catch up within an election timeout (dissertation 4.2.1).") \
   X(MB_5,  "Sec6:MB.5",  ACT,   "The leader appends C_old,new. In joint consensus, decisions need majorities of both configurations.") \
@@ -80,13 +80,13 @@ enum raft_rule_kind {
   X(IS_6,  "Fig13:IS.6", GUARD, "If the log contains the snapshot's last entry, the entries after it are retained.") \
   X(IS_7,  "Fig13:IS.7", ACT,   "If the log does not contain the snapshot's last entry, the entire log is discarded.") \
   X(IS_8,  "Fig13:IS.8", ACT,   "A follower that installs a snapshot loads its state machine and configuration from it.") \
-  X(CL_1,  "Sec8:CL.1",  GUARD, "Only the leader accepts client requests. Other servers reject them and name the leader they know.") \
+  X(CL_1,  "Sec8:CL.1",  GUARD, "A server accepts client requests only if it is the leader. Otherwise it names the leader it knows.") \
   X(CL_2,  "Sec8:CL.2",  GUARD, "A command retried with the same serial number gets the original response and is not executed again.") \
   X(CL_3,  "Sec8:CL.3",  ACT,   "A new leader appends a no-op entry, to find out which entries are committed.") \
-  X(CL_4,  "Sec8:CL.4",  GUARD, "A read waits until a majority acknowledges heartbeats sent after the read arrived (ReadIndex).") \
-  X(CL_5,  "Sec8:CL.5",  GUARD, "A read waits until an entry from the leader's own term is committed.") \
+  X(CL_4,  "Sec8:CL.4",  GUARD, "A read is served only once a majority acknowledges heartbeats sent after it arrived (ReadIndex).") \
+  X(CL_5,  "Sec8:CL.5",  GUARD, "A read is served only once an entry from the leader's own term is committed.") \
   X(LE_1,  "D3.8:LE.1",  ACT,   "If a follower's disk loses acknowledged entries, the leader sets its match_index to 0. (Not in the paper.)") \
-  X(VF_1,  "D3.8:VF.1",  GUARD, "A server that lost entries in term T votes only for logs that end in a later term. (Not in the paper.)") \
+  X(VF_1,  "D3.8:VF.1",  GUARD, "A server that lost entries in term T denies its vote to logs that end in T or before. (Not in the paper.)") \
   X(TR_1,  "D3.10:TR.1", ACT,   "To transfer leadership, the leader stops writes, brings its successor up to date, and sends it TimeoutNow.") \
   X(TR_2,  "D3.10:TR.2", ACT,   "A server that receives TimeoutNow starts an election without waiting for its timer.") \
   X(TR_3,  "D3.10:TR.3", ACT,   "A leadership transfer that takes longer than an election timeout is aborted.") \

@@ -86,6 +86,27 @@ function judge_all(file,    what)
     }
 }
 
+# Records the first wrong annotation, or rather a reversed one, which can cause the others.
+function judge_marks(file,    mark)
+{
+    while (file != "" && (getline mark < file) > 0) {
+        match(mark, /out, [A-Z_0-9]*/)
+        if (substr(mark, RSTART + 5, RLENGTH - 5) in failed) {
+            continue # the rule has already cost its own point
+        }
+        failed["marks"] = "each_rule_is_named"
+        if (sub(/; its condition seems reversed/, "", mark)) {
+            said["marks"] = "A rule() annotation is reversed: the condition of rule_if() must " \
+                "be true when the rule's action happens. The first such case: " mark
+            return
+        }
+        if (!("marks" in said)) {
+            said["marks"] = "A rule() annotation is missing or misplaced, in a test whose " \
+                "behavior is correct. The first such case: " mark
+        }
+    }
+}
+
 BEGIN { FS = OFS = "\t" }
 
 FILENAME == "lab.txt" {
@@ -317,18 +338,7 @@ END {
     }
     judge_all(in_work("stories"))
     judge_all(in_work("found"))
-    marks = in_work("marks")
-    while (marks != "" && (getline mark < marks) > 0) {
-        match(mark, /out, [A-Z_0-9]*/)
-        # The student forgot to label a Raft rule with a rule() call. If that rule's
-        # tests failed too, do not punish the student twice.
-        if (!(substr(mark, RSTART + 5, RLENGTH - 5) in failed)) {
-            failed["marks"] = "each_rule_is_named"
-            said["marks"] = "A rule() annotation is missing or misplaced, in a test whose " \
-                "behavior is correct. The first such case: " mark
-            break
-        }
-    }
+    judge_marks(in_work("marks"))
     add_row("safety", 3, "Safety: no simulated run violates Figure 3, " \
         "linearizability, or a rule that they depend on.")
     add_row("progress", 2, "Liveness: the cluster elects leaders, commits and responds.")

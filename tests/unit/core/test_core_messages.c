@@ -71,6 +71,7 @@ SERVER_TEST(message_of_an_unknown_type_is_dropped, s)
 
 SERVER_TEST(append_entries_is_dropped_if_an_entry_lacks_its_payload, s)
 {
+    /* Depends on our choice: entries are validated before anything changes. */
     struct raft_entry entry = {
         .term = 5, .type = RAFT_ENTRY_COMMAND, .byte_count = 4};
     const struct raft_message m = {.type = RAFT_APPEND_ENTRIES,

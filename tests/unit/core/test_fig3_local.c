@@ -106,6 +106,7 @@ SERVER_TEST(fig3_lm_append_succeeds_only_if_the_log_prefixes_match, s)
 
 SERVER_TEST(fig3_lc_deleting_a_committed_entry_causes_a_panic, s)
 {
+    /* Depends on our choice: the terms of committed entries are compared. */
     given(s, &(struct given){
                  .current_term = 5, .log_terms = "1 4", .commit_index = 2});
     assert_panics(when_append_entries(s, 3, 6, 1, 1, "6", 0));
