@@ -361,3 +361,26 @@ void checker_see_members(struct checker *checker, size_t server_index,
                      (ull)checker->servers[server_index].id, (ull)index);
     }
 }
+
+void checker_see_c_new(struct checker *checker, size_t server_index,
+                       const struct raft_slice *appended)
+{
+    const struct raft_config *before = &checker->configs[server_index];
+    raft_index joint_index = before->is_joint ? before->index : 0;
+
+    for (size_t i = 0; i < appended->count; i++) {
+        const struct raft_entry *entry = &appended->entries[i];
+        struct raft_config config;
+
+        if (entry->type != RAFT_ENTRY_CONFIG ||
+            !raft_config_decode(entry->bytes, entry->byte_count, &config)) {
+            continue;
+        }
+        if (config.is_joint) {
+            joint_index = appended->first_index + i;
+        } else if (joint_index > checker->committed_count) {
+            checker_fail_cause(checker, MB_6, checker->servers[server_index].id,
+                               "appended C_new before C_old,new was committed");
+        }
+    }
+}
