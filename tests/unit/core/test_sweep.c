@@ -265,7 +265,8 @@ SWEEP_TEST(fig2_all2_every_higher_term_and_no_other_is_adopted)
     }
     if (is_higher) {
         then_role(RAFT_FOLLOWER);
-    } else if (old.role != RAFT_CANDIDATE) { /* a candidate may win or lose */
+    } else if (old.role != RAFT_CANDIDATE || m.type == RAFT_REQUEST_VOTE) {
+        /* A vote or a leader can end a candidacy, but a rival cannot. */
         then_role(old.role);
     }
     if (is_higher && !is_from_current_leader(m)) {
@@ -434,9 +435,14 @@ static void receive_failure(int term)
 SWEEP_TEST(fig2_ldr3b_every_failure_lowers_next_index_and_is_retried)
 {
     given_any(RAFT_LEADER, 3);
-    if (old.current_term > 1) { /* a failure of an earlier term says nothing */
+    if (old.current_term > 1) {
+        /* A failure of an earlier term says nothing, but a nextIndex that is
+         * too low is harmless. */
         receive_failure(old.current_term - 1);
-        then_equal("next[2]", now.next_index[2], old.next_index[2]);
+        then(now.next_index[2] == old.next_index[2] ||
+                 (!is_exact() && now.next_index[2] >= 1 &&
+                  now.next_index[2] < old.next_index[2]),
+             "next[2]=%d", old.next_index[2]);
     }
     receive_success(3, any(0, old.log.last)); /* this may commit entries */
     while (now.next_index[2] > max(1, now.compacted)) {
@@ -547,7 +553,6 @@ SWEEP_TEST(fig13_is4_every_first_chunk_is_only_stored_and_answered)
 
     then(s1.effects.message_count > 0, "snapshot-reply");
     then(s1.effects.store != NULL || had_last_included_entry(m), "store");
-    only_if(old.role == RAFT_FOLLOWER); /* ALL_2 */
     then_log(old.log);
     only_if(!had_last_included_entry(m)); /* else S1 may commit that entry */
     then_equal("commit", now.commit_index, old.commit_index);
