@@ -138,7 +138,9 @@ void reads_start(struct server *server, bool accepts_requests)
     const uint64_t now_ns = net_clock_ns();
     size_t count;
 
-    start_level(server, &reads->lease, RAFT_READ_LEASE);
+    start_level(server, &reads->lease,
+                paper_mode_forbids_lease(server) ? RAFT_READ_CONSISTENT
+                                                 : RAFT_READ_LEASE);
     start_level(server, &reads->consistent, RAFT_READ_CONSISTENT);
     while (accepts_requests && (count = add_batch(server, now_ns)) > 0) {
         batcher_start(&reads->batcher, count, now_ns);

@@ -79,7 +79,9 @@ static int check_machine_name(struct server *server)
 
 static void on_received(void *self, const struct raft_message *message)
 {
-    server_on_message(self, message);
+    if (!paper_mode_ignores(self, message)) {
+        server_on_message(self, message);
+    }
 }
 
 static void on_hello(void *self, const struct net_hello *hello)

@@ -171,6 +171,10 @@ static void find_problem(const struct server *server, char *reason,
         snprintf(reason, bytes, "%s", status->damage_reason);
     } else if (status->raft.leader_id == RAFT_NO_SERVER) {
         not_ready_leaderless_reason(server, reason, bytes);
+    } else if (paper_mode_leads_alone(server)) {
+        snprintf(reason, bytes,
+                 "this server still believes that it leads, but no majority "
+                 "replies to it, and another server may lead a later term");
     } else if (raft_node_disk_hangs(server->node)) {
         snprintf(reason, bytes, "%s (%.200s)", disk_space_stall_reason(server),
                  server->options->directory);

@@ -122,6 +122,7 @@ start() { # server
     local i=$1 flags=(--lab) enter=() clock=$((RANDOM % 2 ? 955 : 1045))
     local range=${election_timeouts[RANDOM % ${#election_timeouts[@]}]}
     longest_timeout[i]=${range#*-}
+    [[ ${MODES:-} != mixed ]] || ((RANDOM % 2)) || flags+=(--paper)
     [[ $mode == lab ]] || flags=(--secrets "$work/secrets$i")
     [[ -z $ca_file ]] || flags+=(--tls-cert "$work/node$i.pem" --tls-key "$work/node$i.key"
         --tls-ca "$work/trusted.pem")

@@ -10,7 +10,7 @@
 # A run injects every fault once. It then picks faults at random until SECONDS have passed.
 # SEED determines all random choices, but the servers' timing still varies between runs.
 # Environment: SEED, FAULTS (the names of the faults to inject), NETWORK (see below),
-# RAFTD, B.
+# RAFTD, B. With MODES=mixed, a server with --lab gets --paper at random whenever it starts.
 
 # With NETWORK=https-ipv6, the script restarts itself in a new network namespace, in
 # which network.bash builds the network.
@@ -33,6 +33,9 @@ else
     workloads+=(large-values idempotent-writes watchers locks session-ends)
     faults+=("${more_faults[@]}")
     [[ $NETWORK == loopback ]] || faults+=("${certificate_faults[@]}")
+fi
+if [[ ${MODES:-} == mixed ]]; then # slow and hung disks may stop the paper's Raft
+    read -r -a faults <<<"$(printf '%s\n' "${faults[@]}" | grep -vxE 'hang_disk|slow_disks' | xargs)"
 fi
 [[ -z ${FAULTS:-} ]] || read -r -a faults <<<"$FAULTS"
 until=$((SECONDS + ${1:-0}))

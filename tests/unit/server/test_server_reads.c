@@ -12,6 +12,7 @@
 #include "tests/unit/core/node_fixture.h"
 
 static struct server server;
+static const struct server_options options;
 
 /* Delivers a reply from server 2 to the leader of term 1. */
 static void receive_reply(struct node_fixture *node_fixture,
@@ -39,7 +40,7 @@ static void given_commit(struct node_fixture *node_fixture)
                      RAFT_OK);
     assert_int_equal(node_fixture_persist(node_fixture), RAFT_OK);
     receive_reply(node_fixture, &success);
-    server = (struct server){.node = node_fixture->node};
+    server = (struct server){.options = &options, .node = node_fixture->node};
     node_fixture->call_log[0] = '\0';
 }
 
