@@ -8,9 +8,11 @@
 #   browser.sh [TEST...]     runs these tests, or the default set; a TEST is a Python
 #                            unittest name, such as slides or slides.Slides
 #   LAB=1 browser.sh lab     tests the UI of servers that allow fault injection (--lab)
+#   LAB=paper browser.sh paper   does so for servers that also have --paper
 # shellcheck source-path=SCRIPTDIR source=../lib/e2e.bash
 . "$(dirname "$0")/../lib/e2e.bash"
 
+[[ ${LAB:-} != paper ]] || export RAFTD_PAPER=1
 start_cluster 3 ${LAB:+--lab --heartbeat 200 --election-timeout 600}
 export WORK=$work HTTP="${http[*]}" PIDS="${pid[*]}"
 export PYTHONPATH=${BASH_SOURCE%/*} PYTHONDONTWRITEBYTECODE=1
