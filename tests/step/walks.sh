@@ -40,7 +40,10 @@ for debugger in "${debuggers[@]}"; do
             lacks "one row for each server in $name" '^S[0-9] .{78}|^   (log [[(]|C_old [{])'
             assert_equal "stops of $name without a place in the paper ($DEBUGGER)" \
                 "$(grep -E '^(\(lldb\) +# )?[A-Z]+_[0-9A-Z]+: ' <<<"$seen" || true)" ''
-            [[ $name != paper/[78] ]] || lacks "$name" '^Section 6'
+            [[ $name != paper/[78] ]] || lacks "$name" '^Section 6|_index: .*S6='
+            [[ $name != 5.3 ]] || shows "the leader's arrays" '[4 of 10]' "S1's next_index:  S2=3 S3=3" \
+                '[5 of 10]' '[8 of 10]' "S1's match_index: S2=2 S3=3" '[9 of 10]'
+            [[ $name != figure2/5.3 ]] || shows "a short Raft's arrays" '[5 of 9]' "S1's next_index:  S2=11 " '[6 of 9]'
             followed=$((followed + 1))
             name=$(sed -n 's/^[^"]*The next walk: make step TEST=//p' <<<"$seen")
         done

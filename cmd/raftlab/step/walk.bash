@@ -14,12 +14,13 @@ walk_stops() {
 }
 
 write_walk() { # number of stops, warning to repeat at each, warning for the last instead
-    local id='s->id' number=0 warning=$2 server tag condition text caption places place
+    local id='s->id' number=0 warning=$2 server tag condition text caption places place rows
     [[ $family != core ]] || id='r->settings.id'
     write_sessions 0
     # These settings leave room for the caption and the servers on a screen of 24 rows.
     cat >>"$session.lldb" <<'END'
 settings set stop-line-count-before 0
+settings set stop-line-count-after 2
 settings set frame-format "frame #${frame.index}: {${function.name}}{ at ${line.file.basename}:${line.number}}\n"
 END
     walk_stops | while IFS='|' read -r server tag condition text && read -r caption; do
@@ -33,12 +34,15 @@ END
             ((number > 1)) || echo "Each stop is just before its line runs. Type continue for the next."
             [[ $caption != *' Next: '* ]] || echo "The next walk: ${caption#* Next: }"
         } | fold -s -w 70) # lldb puts 10 characters before each line
+        rows='pservers short'
+        [[ $condition != *'->next_index'* ]] || rows+=' next_index'
+        [[ $condition != *'->match_index'* ]] || rows+=' match_index'
         places=$(rule_sites)
         [[ -z $text ]] || places=$(grep -HnF -e "$text" "${sources[@]}" | cut -d : -f 1,2)
         for place in $places; do
             echo "break $place if $condition"
-            gdb_commands "$place" "$caption"
-            echo "$(lldb_breakpoint "$place" "$condition")$(lldb_comments <<<"$caption") --command 'pservers short'" >&3
+            gdb_commands "$place" "$caption" "$rows"
+            echo "$(lldb_breakpoint "$place" "$condition")$(lldb_comments <<<"$caption") --command '$rows'" >&3
         done
     done >>"$session.gdb" 3>>"$session.lldb"
 }
