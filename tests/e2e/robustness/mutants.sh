@@ -4,7 +4,7 @@
 # mutants.sh - checks that `robustness.sh linear` detects the bugs that the given mutant files
 # plant in the server.
 #   mutants.sh FILE...
-# Environment, set by tests/tests.mk: B, COMPILE, LINKER, SERVER.
+# Environment, set by tests/make/servers.mk: B, COMPILE, LINKER, SERVER.
 set -euo pipefail
 
 # shellcheck source-path=SCRIPTDIR/../../check source=mutants_lib.sh

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 #
-# laptops.mk - chooses the tests that run on macOS, and checks the README on imitations of
-# students' machines. Include it before tests.mk, whose rules depend on BUT.
+# macos.mk - chooses the tests that run on macOS. Include it before suite.mk, whose rules
+# depend on BUT.
 
 ifeq ($(SYSTEM),Darwin)
 # These cannot pass. The first needs GNU sed. The others replace functions that civetweb's
@@ -26,14 +26,3 @@ test-suite test-slow:
 	@echo "They have never been run on a Mac. To try them: make run-tests"
 endif
 endif
-
-##@ Test
-laptops: ## follow the README on imitations of a Mac, WSL and a shared server (as root)
-	@sh cmd/packaging/deps.sh install compiler server tests laptops
-	@bash tests/e2e/platforms/laptops.sh
-
-portable-arm32: ## build for 32-bit Arm with -Werror, and test the rules and parsers under qemu
-	@sh cmd/packaging/deps.sh install arm32
-	+@B='$(B)' MAKE='$(MAKE)' bash tests/e2e/platforms/arm32.sh
-
-.PHONY: laptops portable-arm32
