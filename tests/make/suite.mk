@@ -161,7 +161,7 @@ LONGEST = $(addprefix tests/e2e/,docs_operations.sh docs_experiments.sh make_clu
 longest_first = $(filter $(LONGEST),$(1)) $(filter-out $(LONGEST),$(1))
 
 # To leave tests out, set BUT to a list of make patterns, such as BUT=%_crash.
-run-tests: test-programs $(PROGRAMS) $(B)/locks
+run-tests: test-programs $(PROGRAMS) $(B)/locks ## run the tests of both test and test-slow (on macOS, also the untried ones)
 	@$(RUN_TESTS) $(call longest_first,$(filter-out $(BUT) $(COMPUTING),$(SUITE))) \
 		-- $(call longest_first,$(filter $(COMPUTING),$(filter-out $(BUT),$(SUITE))))
 
