@@ -12,7 +12,8 @@ clock_time() { sleep "$1"; }
 # which the whole group sleeps counts as used, so that a hung program ends too. Time
 # spent waiting for a CPU or a disk is free, up to twenty times the limit. Without
 # /proc, this measures plain elapsed time. Measuring takes CPU time itself, so it begins only
-# after a fifth of the limit, when most programs have long finished.
+# after a fifth of the limit, when most programs have long finished. The short sleeps of a
+# program that keeps polling are not counted.
 processor_time() { # seconds group
     local hertz ticks=0 before awake slept=0 round=0 pause=$(($1 / 5 + 1))
     hertz=$(getconf CLK_TCK)

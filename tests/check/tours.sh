@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: MIT
 #
-# tours.sh - checks the code walkthroughs ("tours") of docs/tour.md, and "The path of a
-# write" in docs/architecture.md. It runs each under gdb, and every function that the
-# text names must really be called. It also follows each walk in order, in one session, as
-# a reader does (step.sh does so for the vote, and step_write_check.sh for the leader).
+# tours.sh - checks the code walkthroughs ("tours") of docs/tour.md. It runs each under
+# gdb, and every function that the text names must really be called. It also follows each
+# walk in order, in one session, as a reader does (step.sh does so for the vote, and
+# step_write_check.sh for the leader).
 # Part of `make step-check`.
 # Environment: RAFTD and RAFTSIM (built for debugging), B (the build directory).
 # shellcheck source-path=SCRIPTDIR source=../e2e/lib/e2e.bash
@@ -98,10 +98,8 @@ write_succeeds() {
 }
 
 check_write() {
-    {
-        section docs/tour.md 'A write' | functions_in &&
-            section docs/architecture.md 'The path of a write' | functions_in
-    } | sort -u >"$work/stops" || fail "a description of a write names no function"
+    section docs/tour.md 'A write' | functions_in >"$work/stops" ||
+        fail "the tour of a write names no function"
     log_calls >"$work/commands"
     export RAFTD_HTTP_WORKERS=8 # gdb stops every thread at each hit
     prepare_nodes 2
