@@ -109,6 +109,9 @@ stop() { # a cluster's directory
     return 1
 }
 
+# Data outside the build directory is kept, and its path printed, if another copy of the clone
+# has used it, if the clone has moved since the cluster last started, or if the link to it was
+# taken out of the build directory.
 clean() { # build directory
     build=$(cd "$1" 2>/dev/null && pwd -P) || return 0
     find "$1/" -name 'node[1-9].pid' 2>/dev/null | sed 's,/[^/]*$,,' | sort -u |

@@ -129,6 +129,7 @@ browser: $(B)/page.html $(B)/raftsim $(B)/raftd | $(B)/packages-tests ## test th
 	+@$(MAKE) --no-print-directory page-core CORE=$(B)/core.wasm
 	@export B=$(B) RAFTD=$(B)/raftd RAFTSIM=$(B)/raftsim; \
 		tests/e2e/browser/browser.sh && LAB=1 tests/e2e/browser/browser.sh lab && \
+		LAB=paper tests/e2e/browser/browser.sh paper && \
 		LAB=1 BROWSER=firefox tests/e2e/browser/browser.sh $(IN_FIREFOX)
 
 .PHONY: full-disk https-test upgrade soak soak-asan soak-tsan robustness linear \

@@ -152,7 +152,8 @@ RUN_TESTS = B=$(B) RAFTD=$(B)/raftd RAFTSIM=$(B)/raftsim \
 COMPUTING = $(addprefix $(B)/tests/,core/% figure2/% paper/% kv/% raftsim/% storage/%) %_crash
 # The tests that take longest. They start first, so that none runs alone at the end.
 LONGEST = $(addprefix tests/e2e/,docs_operations.sh docs_experiments.sh make_cluster_data.sh \
-	merge_single_node.sh raftctl_%.sh rejoin.sh secrets_rotation.sh snapshots.sh start_modes.sh) \
+	merge_single_node.sh raftctl_%.sh rejoin.sh secrets_rotation.sh snapshots.sh start_modes.sh \
+	%paper_mode.sh) \
 	$(addprefix $(B)/tests/,bench/% http/test_http_watchdog net/test_net_dns \
 	net/test_net_faults net/test_net_rejected raftctl/test_raftctl \
 	raftd/test_raftd_join_client raftd/test_raftd_stop raftsim/test_random% \
