@@ -171,6 +171,12 @@ assert_equal "watch --json" "$(sed 's/"index":[1-9][0-9]*/"index":N/' "$work/eve
 {"event":"delete","key":"w/c\u000aput\u0009\u009b"}'
 assert_equal "watch of one key" "$(<"$work/raw")" $'1\ndelete\tw/b\r\e[2J\xc2\x9b\x9b'
 
+# ---- A stored web page is not taken for a proxy's -------------------------------
+
+page='<!DOCTYPE html><html>Down for maintenance</html>'
+expect_raftctl 0: put page "$page"
+expect_raftctl "0:$page" get page
+
 # ---- Tokens ---------------------------------------------------------------------
 
 expect_raftctl 0: --secrets "$work/app" put app/x 1

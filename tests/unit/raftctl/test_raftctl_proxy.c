@@ -1,16 +1,19 @@
 /* SPDX-License-Identifier: MIT
  *
- * test_raftctl_proxy.c - tests raftctl behind a reverse proxy that gets no
- * response from its server.
+ * test_raftctl_proxy.c - tests raftctl behind a reverse proxy that sends its
+ * own error or web page instead of a server's response.
  */
+#include <limits.h>
 #include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "cmd/raftctl/ctl.h"
 #include "tests/t.h"
 #include "tests/unit/common/patient_clock.h"
+#include "tests/unit/common/temp_file.h"
 #include "tests/unit/http/callback_server.h"
 #include "tests/unit/http/http_fixture.h"
 
@@ -70,4 +73,160 @@ HTTP_TEST(gateway_error_of_a_proxy_is_not_taken_for_a_refusal, f)
     assert_int_equal(c.http_status, 503);
     cJSON_Delete(c.json);
     mg_stop(proxy);
+}
+
+/* ---- A proxy's own pages ------------------------------------------------- */
+
+#define HTML "<html>\r\nDown for maintenance</html>\r\n"
+
+struct page {
+    int status;
+    const char *type, *body;
+};
+
+static const struct page pages[] = {{200, "text/html; charset=utf-8", HTML},
+                                    {200, "Text/HTML", ""},
+                                    {203, "application/xhtml+xml", HTML},
+                                    {200, "text/plain", "Back soon\n"}};
+
+static const struct page *_Atomic page;
+
+static int send_page(struct mg_connection *connection)
+{
+    const struct page *sent = page;
+    char body[256];
+
+    while (mg_read(connection, body, sizeof(body)) > 0) {
+    }
+    mg_printf(connection,
+              "HTTP/1.1 %d Test\r\nContent-Type: %s\r\n"
+              "Content-Length: %zu\r\n\r\n%s",
+              sent->status, sent->type, strlen(sent->body), sent->body);
+    return 1;
+}
+
+/* Refuses to create a session, so that raftctl sends its write only once. */
+static int send_page_after_write(struct mg_connection *connection)
+{
+    const struct mg_request_info *request = mg_get_request_info(connection);
+
+    if (strcmp(request->request_method, "GET") == 0) {
+        callback_server_send(connection, 200, "[]");
+    } else if (strcmp(request->request_uri, "/v1/session/create") == 0) {
+        callback_server_send(connection, 503, "no room");
+    } else {
+        return send_page(connection);
+    }
+    return 1;
+}
+
+static char output[256], errors[CTL_ERROR_BYTES];
+
+/* Runs `raftctl COMMAND FIRST [SECOND]` against a proxy, fills `output` and
+ * `errors`, and returns the exit status. */
+static int run_behind(int (*respond)(struct mg_connection *), char *command,
+                      char *first, char *second)
+{
+    int port;
+    struct mg_context *proxy = callback_server_start(respond, &port);
+    char server[32], *out_text = NULL, *err_text = NULL;
+    char *argv[] = {"raftctl", "--server", server, command,
+                    first,     second,     NULL};
+    FILE *out = text_stream_open(&out_text), *err = text_stream_open(&err_text);
+
+    (void)snprintf(server, sizeof(server), ":%d", port);
+    const int status = ctl_main(second != NULL ? 6 : 5, argv, out, err);
+
+    mg_stop(proxy);
+    assert_int_equal(fclose(out) | fclose(err), 0);
+    (void)snprintf(output, sizeof(output), "%s", out_text);
+    (void)snprintf(errors, sizeof(errors), "%s", err_text);
+    free(out_text);
+    free(err_text);
+    return status;
+}
+
+TEST(web_page_is_not_saved_or_printed_as_a_backup)
+{
+    const char *const tmpdir = getenv("TMPDIR");
+    char directory[PATH_MAX], path[PATH_MAX + 16];
+
+    (void)snprintf(directory, sizeof(directory), "%s/raftctl.XXXXXX",
+                   tmpdir != NULL && *tmpdir != '\0' ? tmpdir : "/tmp");
+    assert_non_null(mkdtemp(directory));
+    (void)snprintf(path, sizeof(path), "%s/backup", directory);
+    for (size_t i = 0; i < T_COUNT(pages); i++) {
+        page = &pages[i];
+        assert_int_equal(run_behind(send_page, "backup", "-", NULL),
+                         CTL_NO_LEADER);
+        assert_string_equal(output, "");
+    }
+    page = &pages[0];
+    assert_int_equal(run_behind(send_page, "backup", path, NULL),
+                     CTL_NO_LEADER);
+    assert_contains(errors, "status 200: a web page");
+    assert_int_equal(rmdir(directory), 0); /* fails if a file is left */
+}
+
+TEST(write_that_gets_a_web_page_has_an_unknown_outcome)
+{
+    for (size_t i = 0; i < T_COUNT(pages); i++) {
+        page = &pages[i];
+        assert_int_equal(run_behind(send_page_after_write, "put", "k", "v"),
+                         CTL_OUTCOME_UNKNOWN);
+    }
+    page = &pages[0];
+    assert_int_equal(run_behind(send_page_after_write, "delete", "k", NULL),
+                     CTL_OUTCOME_UNKNOWN);
+}
+
+HTTP_TEST(only_repeatable_requests_move_on_from_a_web_page, f)
+{
+    struct ctl_request query = {.line = "GET /cluster"};
+    const struct ctl_request change = {
+        .line = "PUT /cluster", .is_write = true, .retry = CTL_NEVER_RESEND};
+    int port;
+    struct mg_context *proxy = callback_server_start(send_page, &port);
+    char both[64];
+
+    page = &pages[0];
+    (void)snprintf(both, sizeof(both), ":%d,:%d", port, f->port);
+    assert_int_equal(status_of(both, &query), CTL_OK);
+    query.retry = CTL_KEEP_TRYING;
+    assert_int_equal(status_of(both, &query), CTL_OK);
+    assert_int_equal(status_of(both, &change), CTL_OUTCOME_UNKNOWN);
+    mg_stop(proxy);
+}
+
+TEST(stored_html_and_empty_confirmations_are_not_taken_for_web_pages)
+{
+    static const struct page value = {200, "text/plain; charset=utf-8", HTML};
+    static const struct page confirmation = {200, "text/plain", ""};
+
+    page = &value;
+    assert_int_equal(run_behind(send_page, "get", "k", NULL), CTL_OK);
+    assert_string_equal(output, HTML);
+    page = &confirmation;
+    assert_int_equal(run_behind(send_page_after_write, "put", "k", "v"),
+                     CTL_OK);
+}
+
+TEST(plain_refusal_of_a_proxy_is_not_blamed_on_the_input)
+{
+    static const struct {
+        struct page refusal;
+        const char *ending;
+    } rows[] = {{{403, "text/plain", "Forbidden\n"}, ": Forbidden\n"},
+                {{403, "text/plain", "\r\nRefus\u00e9\r\nID: 7\r\n"},
+                 ": Refus\u00e9\n"},
+                {{429, "text/plain", "Can\u2019t\tnow"}, "t?now\n"}};
+
+    for (size_t i = 0; i < T_COUNT(rows); i++) {
+        page = &rows[i].refusal;
+        assert_int_equal(run_behind(send_page, "get", "k", NULL), CTL_REJECTED);
+        assert_contains(errors, rows[i].ending);
+        assert_int_equal(run_behind(send_page_after_write, "put", "k", "v"),
+                         CTL_REJECTED);
+        assert_contains(errors, rows[i].ending);
+    }
 }

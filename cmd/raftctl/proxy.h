@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: MIT
+ *
+ * proxy.h - handles responses that a proxy or another web server sends in
+ * raftd's place. Any thread may call these functions. */
+#ifndef RAFTCTL_PROXY_H
+#define RAFTCTL_PROXY_H
+
+#include "cmd/raftctl/ctl.h"
+#include "http/client/response_headers.h"
+
+bool proxy_is_html(const struct response_headers *headers);
+
+/* Returns true if a response claims success, but has a content type that no
+ * release of raftd uses for this request. The body cannot tell us, because a
+ * stored value may be HTML. raftd sends that as text/plain. */
+bool proxy_is_web_page(const struct ctl_request *request,
+                       const struct response_headers *headers);
+
+/* Reduces the text of an error to its first line, in place, and returns the new
+ * length. Also masks characters that ctl_fail() would blame on the user's
+ * input, unless the error is raftd's, which may really quote that input. */
+size_t proxy_trim_error(const struct response_headers *headers, char *text);
+
+#endif
