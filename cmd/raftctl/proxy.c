@@ -7,6 +7,7 @@
 #include <strings.h>
 
 #include "cmd/common/user_input.h"
+#include "raft/storage/disk.h"
 
 static bool has_type(const struct response_headers *headers, const char *prefix)
 {
@@ -19,22 +20,39 @@ bool proxy_is_html(const struct response_headers *headers)
            has_type(headers, "application/xhtml");
 }
 
+/* Returns true if the `count` bytes that have arrived agree with `prefix`. */
+static bool may_start_with(const char *body, size_t count, const char *prefix)
+{
+    const size_t length = strlen(prefix);
+
+    return memcmp(body, prefix, count < length ? count : length) == 0;
+}
+
 bool proxy_is_web_page(const struct ctl_request *request,
-                       const struct response_headers *headers)
+                       const struct response_headers *headers, const char *body,
+                       size_t count)
 {
     if (headers->status >= 300) {
         return false;
     }
+    if (proxy_is_html(headers)) {
+        return true;
+    }
     if (request->format == CTL_FILE) {
-        return !has_type(headers, "application/octet-stream");
+        const size_t length = sizeof(snapshot_magic);
+
+        return headers->length < length ||
+               memcmp(body, snapshot_magic, count < length ? count : length) !=
+                   0;
     }
     if (strncmp(request->line, "GET ", 4) == 0) {
-        return proxy_is_html(headers);
+        return false;
     }
-    /* raftd confirms a write with JSON, or with an empty body, to which a proxy
-     * may add its default type. */
-    return proxy_is_html(headers) ||
-           (headers->length > 0 && has_type(headers, "text/"));
+    /* raftd confirms a write with JSON, or with an empty body. */
+    return !may_start_with(body, count, "{") &&
+           !may_start_with(body, count, "[") &&
+           !may_start_with(body, count, "true") &&
+           !may_start_with(body, count, "false");
 }
 
 size_t proxy_trim_error(const struct response_headers *headers, char *text)

@@ -10,11 +10,13 @@
 
 bool proxy_is_html(const struct response_headers *headers);
 
-/* Returns true if a response claims success, but has a content type that no
- * release of raftd uses for this request. The body cannot tell us, because a
- * stored value may be HTML. raftd sends that as text/plain. */
+/* Returns true if a response claims success, but is not one that any release
+ * of raftd sends for this request. `body` holds the first `count` bytes of its
+ * body. A read is judged by its content type alone, because a stored value may
+ * be HTML. raftd sends that as text/plain. */
 bool proxy_is_web_page(const struct ctl_request *request,
-                       const struct response_headers *headers);
+                       const struct response_headers *headers, const char *body,
+                       size_t count);
 
 /* Reduces the text of an error to its first line, in place, and returns the new
  * length. Also masks characters that ctl_fail() would blame on the user's
