@@ -7,7 +7,6 @@
 #include <strings.h>
 
 #include "cmd/common/user_input.h"
-#include "raft/storage/disk.h"
 
 static bool has_type(const struct response_headers *headers, const char *prefix)
 {
@@ -28,6 +27,14 @@ static bool may_start_with(const char *body, size_t count, const char *prefix)
     return memcmp(body, prefix, count < length ? count : length) == 0;
 }
 
+static bool may_be_json(const char *body, size_t count)
+{
+    return may_start_with(body, count, "{") ||
+           may_start_with(body, count, "[") ||
+           may_start_with(body, count, "true") ||
+           may_start_with(body, count, "false");
+}
+
 bool proxy_is_web_page(const struct ctl_request *request,
                        const struct response_headers *headers, const char *body,
                        size_t count)
@@ -35,24 +42,16 @@ bool proxy_is_web_page(const struct ctl_request *request,
     if (headers->status >= 300) {
         return false;
     }
-    if (proxy_is_html(headers)) {
-        return true;
+    if (request->format == CTL_FILE) { /* a backup is a snapshot file */
+        return !has_type(headers, "application/octet-stream") ||
+               headers->length == 0 || !may_start_with(body, count, "RAFTSNAP");
     }
-    if (request->format == CTL_FILE) {
-        const size_t length = sizeof(snapshot_magic);
-
-        return headers->length < length ||
-               memcmp(body, snapshot_magic, count < length ? count : length) !=
-                   0;
+    /* raftd confirms some writes with an empty body, to which a proxy may add
+     * its default type. It confirms the others with JSON. */
+    if (strncmp(request->line, "GET ", 4) == 0 || headers->length == 0) {
+        return proxy_is_html(headers);
     }
-    if (strncmp(request->line, "GET ", 4) == 0) {
-        return false;
-    }
-    /* raftd confirms a write with JSON, or with an empty body. */
-    return !may_start_with(body, count, "{") &&
-           !may_start_with(body, count, "[") &&
-           !may_start_with(body, count, "true") &&
-           !may_start_with(body, count, "false");
+    return has_type(headers, "text/") || !may_be_json(body, count);
 }
 
 size_t proxy_trim_error(const struct response_headers *headers, char *text)

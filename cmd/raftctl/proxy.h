@@ -10,10 +10,10 @@
 
 bool proxy_is_html(const struct response_headers *headers);
 
-/* Returns true if a response claims success, but is not one that any release
- * of raftd sends for this request. `body` holds the first `count` bytes of its
- * body. A read is judged by its content type alone, because a stored value may
- * be HTML. raftd sends that as text/plain. */
+/* Returns true if a response claims success, but its content type or the first
+ * `count` bytes of its body show that it is not raftd's. A read is judged by
+ * its type alone, because a stored value may be HTML. raftd sends that as
+ * text/plain. */
 bool proxy_is_web_page(const struct ctl_request *request,
                        const struct response_headers *headers, const char *body,
                        size_t count);

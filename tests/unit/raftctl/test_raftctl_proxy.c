@@ -84,12 +84,13 @@ struct page {
     const char *type, *body;
 };
 
-static const struct page pages[] = {{200, "text/html; charset=utf-8", HTML},
-                                    {200, "Text/HTML", ""},
-                                    {203, "application/xhtml+xml", HTML},
-                                    {200, "application/octet-stream", HTML},
-                                    {200, "", "try again later\n"},
-                                    {200, "text/plain", "Back soon\n"}};
+static const struct page pages[] = {
+    {200, "text/html; charset=utf-8", HTML},
+    {200, "Text/HTML", ""},
+    {203, "application/xhtml+xml", HTML},
+    {200, "application/octet-stream", HTML},
+    {200, "", "try again later\n"},
+    {200, "text/plain", "[maintenance] Back soon\n"}};
 
 static const struct page *_Atomic page;
 
