@@ -27,10 +27,15 @@ static bool may_start_with(const char *body, size_t count, const char *prefix)
     return memcmp(body, prefix, count < length ? count : length) == 0;
 }
 
-static bool may_be_json(const char *body, size_t count)
+/* Returns true if raftd may confirm the request `line` with this body. A
+ * gateway's notice is often a JSON object, which confirms only a few writes. */
+static bool may_confirm(const char *line, const char *body, size_t count)
 {
-    return may_start_with(body, count, "{") ||
-           may_start_with(body, count, "[") ||
+    const bool gets_object = strstr(line, " /cluster") != NULL ||
+                             strstr(line, " /v1/txn") != NULL ||
+                             strstr(line, " /v1/session/create") != NULL;
+
+    return may_start_with(body, count, gets_object ? "{" : "[") ||
            may_start_with(body, count, "true") ||
            may_start_with(body, count, "false");
 }
@@ -51,7 +56,8 @@ bool proxy_is_web_page(const struct ctl_request *request,
     if (strncmp(request->line, "GET ", 4) == 0 || headers->length == 0) {
         return proxy_is_html(headers);
     }
-    return has_type(headers, "text/") || !may_be_json(body, count);
+    return has_type(headers, "text/") ||
+           !may_confirm(request->line, body, count);
 }
 
 size_t proxy_trim_error(const struct response_headers *headers, char *text)

@@ -90,7 +90,8 @@ static const struct page pages[] = {
     {203, "application/xhtml+xml", HTML},
     {200, "application/octet-stream", HTML},
     {200, "", "try again later\n"},
-    {200, "text/plain", "[maintenance] Back soon\n"}};
+    {200, "text/plain", "[maintenance] Back soon\n"},
+    {200, "application/json", "{\"message\":\"Down for maintenance\"}"}};
 
 static const struct page *_Atomic page;
 
