@@ -96,8 +96,9 @@ function judge_marks(file,    mark)
         }
         failed["marks"] = "each_rule_is_named"
         if (sub(/; its condition seems reversed/, "", mark)) {
-            said["marks"] = "A rule() annotation is reversed: the condition of rule_if() must " \
-                "be true when the rule's action happens. The first such case: " mark
+            said["marks"] = "A rule() annotation is reversed, or comes after its action: the " \
+                "condition of rule_if() must be true when the rule's action happens. The first " \
+                "such case: " mark
             return
         }
         if (!("marks" in said)) {
