@@ -27,8 +27,9 @@ static bool may_start_with(const char *body, size_t count, const char *prefix)
     return memcmp(body, prefix, count < length ? count : length) == 0;
 }
 
-/* Returns true if raftd may confirm the request `line` with this body. A
- * gateway's notice is often a JSON object, which confirms only a few writes. */
+/* Returns true if raftd may confirm the request `line` with this body. It
+ * confirms only a few writes with a JSON object, so for the others an object is
+ * a gateway's notice. */
 static bool may_confirm(const char *line, const char *body, size_t count)
 {
     const bool gets_object = strstr(line, " /cluster") != NULL ||
