@@ -33,7 +33,7 @@ step-check: $(B)/raftsim $(B)/rule-tests ## check that a debugger stops where th
 	@$(MAKE) --no-print-directory $(B)/step/raftsim $(B)/step/raftd
 	@sh tests/check/step.sh $(B)/step/raftsim
 ifeq ($(TREE_KIND),original) # a copy for an exercise lacks what these tests open
-	@for test in names stops walks labs experiments; do \
+	@for test in names stops walks scenarios labs experiments; do \
 		B='$(B)' CC='$(CC)' MAKE='$(MAKE)' bash tests/step/$$test.sh || exit 1; done
 endif
 

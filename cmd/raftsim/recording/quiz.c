@@ -106,7 +106,7 @@ static int compare_answers(const void *a, const void *b)
 
 /* ---- Questions ----------------------------------------------------------- */
 
-static bool is_question(const struct scenario_event *event)
+bool quiz_is_question(const struct scenario_event *event)
 {
     return event->verb == SCENARIO_SAY &&
            strstr(event->words[0], "Predict:") != NULL;
@@ -121,8 +121,8 @@ find_expect(const struct recording *recording)
     const struct scenario_event *event = recording->scenario->events;
     const struct scenario_event *end = event + recording->scenario->event_count;
 
-    for (event += recording->played + 1; event < end && !is_question(event);
-         event++) {
+    for (event += recording->played + 1;
+         event < end && !quiz_is_question(event); event++) {
         if (event->verb == SCENARIO_EXPECT) {
             return event;
         }
@@ -183,7 +183,8 @@ void quiz_scan(struct recording *recording)
 
     if (next == recording->awaited_expect) {
         complete_question(recording, question);
-    } else if (is_question(next) && player_cluster(recording->player) != NULL &&
+    } else if (quiz_is_question(next) &&
+               player_cluster(recording->player) != NULL &&
                recording->question_count < QUIZ_MAX_QUESTIONS) {
         recording->awaited_expect = find_expect(recording);
         recording->has_open_question = recording->awaited_expect == NULL;

@@ -22,6 +22,7 @@
 #include <stddef.h>
 
 struct recording;
+struct scenario_event;
 
 enum {
     /* The most questions that one scenario can ask. Further ones are
@@ -55,6 +56,9 @@ struct question {
      * if the reader has not answered. */
     size_t given;
 };
+
+/* Returns true for a `say` line that contains "Predict:". */
+bool quiz_is_question(const struct scenario_event *event);
 
 /* Builds the quiz questions as a scenario is played. Call it before playing
  * each line. A line that says "Predict:" starts a question, and the next

@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: MIT
+ *
+ * place.h - chooses where in the core a walk stops during one step, which is a
+ * call of raft_step(). */
+#ifndef RAFTSIM_WALK_PLACE_H
+#define RAFTSIM_WALK_PLACE_H
+
+#include "cmd/narrate/sim_event.h"
+
+#define WALK_NO_RULE RAFT_RULE_COUNT
+
+/* Returns true if a recorded step has applied this rule. */
+bool walk_has_rule(const struct sim_event *step, enum raft_rule rule);
+
+/* Returns the rule at which the server begins to do what the narrator says
+ * about a recorded step, or WALK_NO_RULE. */
+enum raft_rule walk_rule_of(const struct sim_event *step);
+
+/* Returns true if the core tests this rule before it calls a handler. */
+bool walk_rule_precedes_handler(enum raft_rule rule);
+
+/* Returns the name of the function that handles a message, as a static string.
+ * For NULL it returns "any", which stands for the first handler that runs. */
+const char *walk_handler_of(const struct raft_message *message);
+
+#endif

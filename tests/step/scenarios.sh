@@ -1,0 +1,117 @@
+#!/usr/bin/env bash
+# SPDX-License-Identifier: MIT
+#
+# scenarios.sh - follows the walks of scenarios that have no stops of their own, in each debugger.
+# SCENARIOS='tests/scenarios/*.raft' walks every scenario, instead of a sample.
+# shellcheck source-path=SCRIPTDIR source=lib.bash
+. "$(dirname "$0")/lib.bash"
+
+: "${SCENARIOS:=$(echo tests/scenarios/{c16-stale-reply,c28-leader-leaves,snapshot-crash-points}.raft)}"
+to_the_end=()
+for _ in {1..80}; do
+    to_the_end+=(continue)
+done
+
+# Like debug, but leaves out lldb's echo of the session, which contains every caption.
+follow() { # name, command...
+    debug "$@"
+    seen=$(grep -v '^(lldb) breakpoint set' <<<"$seen")
+}
+
+# Prints the stop at which the walk shows this text, with the debugger's own lines.
+stop_with() { # text
+    awk -v text="$1" '
+        /^Breakpoint [0-9.]+, | exited / || (/^.lldb.  # / && !in_caption) {
+            if (index(stop, text)) exit
+            stop = ""
+        }
+        { in_caption = /^.lldb.  # /; stop = stop $0 "\n" }
+        END { print stop }' <<<"$seen"
+}
+
+says_everything() { # scenario file
+    local texts=() text
+    while read -r text; do
+        texts+=("$text")
+    done < <(sed -n 's/^say  *//p' "$1" | tr -s ' ' | tr '`*' '?')
+    seen=$(sed 's/^(lldb)  #//' <<<"$seen" | tr -s '\r\n ' ' ') shows "the texts of $1" "${texts[@]}"
+}
+
+mine="$work/it's mine.raft"
+for debugger in "${debuggers[@]}"; do
+    use_debugger "$debugger"
+    for file in $SCENARIOS; do
+        follow "$file" "${to_the_end[@]}"
+        reaches_its_end "$file"
+        says_everything "$file"
+    done
+
+    follow two-leaders "${to_the_end[@]}"
+    fits_on_a_screen two-leaders
+    assert_equal "a text is said once" "$(grep -c 'S1 still believes' <<<"$seen")" 1
+    seen=$(stop_with 'S3 leads term 2') shows "a sentence comes before its effect" \
+        '== S1 and S2 are partitioned' '[13 of 24] Line 13: elect S3' 'About to happen: S3 leads' 'CND_2 (' \
+        'S3 candidate'
+    seen=$(stop_with 'put S1 x=2') shows "a write" 'rule(out, LDR_2)'
+
+    follow c12-truncate "${to_the_end[@]}"
+    seen=$(stop_with Predict:) shows "a duplicate that changes nothing" raft_on_append_entries
+    follow c19-commit-not-saved "${to_the_end[@]}"
+    shows "a crash" 'Just happened: S1 crashes'
+    seen=$(stop_with Predict:)
+    shows "a restart" raft_on_start
+    shows "a starting server's disk" 'S1 starting term 1' '[1:1 2:1]'
+
+    cat >"$mine" <<'END'
+servers 3
+options paper election=10..10
+mark    "Quoted", `1200+34`, $pc, $(echo 12)34, 100%s, a\tb \
+tick    S1 3
+say     Predict: does the timer run?
+tick    S1 1
+timeout S1
+say     Predict: does S2 vote?
+deliver S1>S2
+deliver S2>S1
+put     S1 x=1
+deliver S3>S2
+END
+    follow "$mine" praft continue{,,,} praft continue
+    reaches_its_end "a scenario that cannot be played to its end"
+    shows "a tick, and the run's error" on_tick 'no such message'
+    seen=$(grep _ticks_left <<<"$seen" | sed 's/ = / /') shows "the timers" \
+        'election_ticks_left 7' 'heartbeat_ticks_left 3'
+    # shellcheck disable=SC2016 # it must not be expanded
+    shows "a scenario's text stays text" '"Quoted", ?1200+34?, $pc, $(echo 12)34, 100%s, a\\tb \\ =='
+    seen=$(stop_with 'does S2 vote') lacks "a question has no outcome" 'votes for'
+    shows "the outcome follows" '[3 of 5]' 'Just happened: S2 votes for S1' '[4 of 5]'
+
+    RANDOM=${SEED:-1}
+    choices=(step step step next next next finish continue) typed=()
+    for _ in {1..40}; do
+        typed+=("${choices[RANDOM % 8]}")
+    done
+    follow two-leaders continue kill run "${typed[@]}" "${to_the_end[@]}"
+    reaches_its_end "a second run with ${typed[*]}" '1 2 '
+done
+
+use_debugger "${debuggers[0]}"
+for line in 'elct S1' 'elect S9'; do
+    printf 'servers 3\ntimeout S1\n%s\n' "$line" >"$mine"
+    run_make step TEST="$mine" </dev/null
+    shows "the invalid line $line" 'mine.raft:3: ' 'status 2'
+    lacks "the invalid line $line" 'Try:|reakpoint'
+done
+
+printf 'servers 3\ntick S1 1\n' >"$mine"
+follow "$mine"
+shows "a scenario in which nothing happens" 'at each input' 'step.c:'
+
+{
+    echo 'servers 3'
+    printf 'timeout S1\n%.0s' {1..210}
+    printf '%s\n' 'say Predict: is there a stop?' 'timeout S2'
+} >"$mine"
+"$B/step/scenario-walk" plan "$mine" "$work/plan"
+assert_equal "the stops of a long scenario" "$(grep -c '^[0-9]' "$work/plan")" 201
+finish
