@@ -11,6 +11,7 @@
 #define RAFTD_FAULT_INJECTION_H
 
 #include "cmd/raftd/flags/options.h"
+#include "cmd/raftd/log_repair.h"
 #include "http/injected_faults.h"
 #include "raft/node/node.h"
 #include "raft/storage/file_ops.h"
@@ -30,6 +31,7 @@ struct fault_injector {
     /* The Raft core's status when it was last examined, for detecting
      * changes. */
     struct raft_status was;
+    struct log_repair repair;
     /* The number of appends and commits since the web UI last polled this
      * server. Only the first few are shown, because formatting them all would
      * slow down writes. */

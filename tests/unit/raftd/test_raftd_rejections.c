@@ -1,0 +1,257 @@
+/* SPDX-License-Identifier: MIT
+ *
+ * test_raftd_rejections.c - tests what --events and the web UI say about denied
+ * votes and failed consistency checks. The text tests cannot observe either.
+ */
+#include <fcntl.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "cmd/raftd/raftd.h"
+#include "cmd/raftsim/cluster/sim_random.h"
+#include "net/internal.h"
+#include "raft/storage/internal.h"
+#include "tests/t.h"
+#include "tests/unit/core/node_fixture.h"
+
+#define REJECTS     "S1 rejects S2's AppendEntries: "
+#define CHECK_FAILS REJECTS "the consistency check fails, because "
+
+enum { LAST = 20 }; /* the log starts with this many entries, all of term 2 */
+
+static struct raftd raftd;
+static struct node_fixture fixture;
+static int event_pipe[2];
+static char lines[4096]; /* what --events has said about the latest request */
+static uint64_t now_ns;
+
+uint64_t net_clock_ns(void)
+{
+    return now_ns;
+}
+
+static void on_step(void *self, const struct raft_input *in,
+                    enum raft_error error, const struct raft_effects *out)
+{
+    (void)error;
+    live_state_record_step(self, in, out);
+    event_file_step(self, in, out);
+}
+
+static void send_nothing(void *self, const struct raft_message *message)
+{
+    (void)self;
+    (void)message;
+}
+
+static int set_up(void **state)
+{
+    static const struct raftd_options options = {.server.name = "S1"};
+    static struct storage storage = {.identity.server_id = 1};
+    static struct net net; /* without connections */
+
+    (void)state;
+    assert_int_equal(pipe(event_pipe), 0);
+    raftd =
+        (struct raftd){.options = &options,
+                       .server = {.storage = &storage, .net = &net},
+                       .events = {.is_open = true, .descriptor = event_pipe[1]},
+                       .injector.transport.send = send_nothing};
+    node_fixture_create_observed(&fixture, &raft_options_paper,
+                                 &(struct raft_observer){&raftd, on_step});
+    raftd.server.node = fixture.node;
+    return fcntl(event_pipe[0], F_SETFL, O_NONBLOCK);
+}
+
+static int tear_down(void **state)
+{
+    (void)state;
+    node_fixture_destroy(&fixture);
+    return close(event_pipe[0]) + close(event_pipe[1]);
+}
+#define REJECTION_TEST(name) TEST_AROUND(name, set_up, tear_down)
+
+static const char *read_lines(void)
+{
+    const ssize_t length = read(event_pipe[0], lines, sizeof lines - 1);
+
+    lines[length > 0 ? length : 0] = '\0';
+    assert_int_equal(node_fixture_persist(&fixture), RAFT_OK);
+    fixture.call_log[0] = '\0';
+    return lines;
+}
+
+/* Starts S1 as a follower in term 3. */
+static void start(raft_server_id voted_for, raft_term vote_floor)
+{
+    static const struct raft_config config = {
+        .member_count = 3,
+        .members = {{.id = 1, .in_old = true, .address = "S1"},
+                    {.id = 2, .in_old = true, .address = "S2"},
+                    {.id = 3, .in_old = true, .address = "S3"}}};
+    struct raft_entry entries[LAST];
+    const struct raft_start from = {
+        .current_term = 3,
+        .voted_for = voted_for,
+        .log = {.first_index = 1, .count = LAST, .entries = entries},
+        .initial_config = &config,
+        .vote_floor = vote_floor};
+
+    for (size_t i = 0; i < LAST; i++) {
+        entries[i] = (struct raft_entry){.term = 2, .type = RAFT_ENTRY_NO_OP};
+    }
+    assert_int_equal(raft_node_start(fixture.node, &from), RAFT_OK);
+    (void)read_lines();
+}
+
+/* ---- Votes --------------------------------------------------------------- */
+
+static const char *request_vote(raft_term term, raft_index last_index,
+                                raft_term last_term)
+{
+    const struct raft_message request = {
+        .type = RAFT_REQUEST_VOTE,
+        .from = 2,
+        .to = 1,
+        .term = term,
+        .request_vote = {.candidate_id = 2,
+                         .asked_term = term,
+                         .last_log_index = last_index,
+                         .last_log_term = last_term}};
+
+    assert_int_equal(raft_node_receive(fixture.node, &request), RAFT_OK);
+    return read_lines();
+}
+
+REJECTION_TEST(denied_vote_names_the_term_the_other_vote_or_the_log)
+{
+    start(3, 0);
+    assert_string_equal(
+        request_vote(2, 1, 1),
+        "S1 denies its vote to S2 in term 2: that term is over\n");
+    assert_string_equal(
+        request_vote(3, LAST, 2),
+        "S1 denies its vote to S2 in term 3: it has already voted for S3\n");
+    assert_string_equal(
+        request_vote(3, LAST - 1, 2),
+        "S1 denies its vote to S2 in term 3: its own log is more up to date\n");
+    assert_string_equal(
+        request_vote(4, LAST + 1, 1),
+        "S1 denies its vote to S2 in term 4: its own log is more up to date\n");
+    assert_string_equal(request_vote(4, 1, 3), "S1 votes for S2 in term 4\n");
+}
+
+REJECTION_TEST(rival_candidate_says_that_it_has_voted_for_itself)
+{
+    start(1, 0);
+    assert_string_equal(request_vote(3, LAST, 2),
+                        "S1 denies its vote to S2 in term 3: it has already "
+                        "voted for itself\n");
+}
+
+REJECTION_TEST(voter_that_has_lost_entries_says_so)
+{
+    start(RAFT_NO_SERVER, 2);
+    assert_string_equal(request_vote(3, LAST, 2),
+                        "S1 denies its vote to S2 in term 3: it has lost "
+                        "entries that the candidate may lack\n");
+}
+
+/* ---- The consistency check ----------------------------------------------- */
+
+/* Delivers AppendEntries, as node_fixture_receive_append() does. Returns true
+ * if a rejection is shown, on which --events and the web UI must agree. */
+static bool shows(raft_term term, raft_index prev, raft_term prev_term,
+                  raft_term entry_term)
+{
+    raftd.injector.event_count = 0;
+    assert_int_equal(node_fixture_receive_append(&fixture, term, prev,
+                                                 prev_term, entry_term),
+                     RAFT_OK);
+    const bool is_on_page = raftd.injector.event_count > 0 &&
+                            strstr(raftd.injector.events[0].text, REJECTS);
+
+    assert_int_equal(strstr(read_lines(), REJECTS) != NULL, is_on_page);
+    return is_on_page;
+}
+
+REJECTION_TEST(rejection_names_the_entry_that_is_missing_or_has_another_term)
+{
+    start(2, 0);
+    assert_true(shows(3, LAST + 1, 3, 0));
+    assert_string_equal(lines, "S1 follows S2 in term 3\n" CHECK_FAILS
+                               "it lacks entry 21\n");
+    assert_string_equal(raftd.injector.events[0].text,
+                        REJECTS "the preceding entry (index 21) is missing.");
+    assert_true(shows(3, LAST, 3, 0));
+    assert_string_equal(lines, CHECK_FAILS "its entry 20 has term 2, not 3\n");
+    assert_string_equal(raftd.injector.events[0].text,
+                        REJECTS "the preceding entry (index 20) has term 3 in "
+                                "the request, but term 2 on the follower.");
+}
+
+REJECTION_TEST(old_term_is_not_a_failed_consistency_check)
+{
+    start(2, 0);
+    assert_false(shows(2, LAST + 1, 2, 0));
+}
+
+REJECTION_TEST(rejection_that_repeats_for_ten_seconds_is_shown_once)
+{
+    start(2, 0);
+    for (raft_index i = 0; i <= 200; i++, now_ns += 50 * NS_PER_MS) {
+        assert_int_equal(shows(3, LAST + 1, 3, 0), i == 0);
+        assert_false(shows(3, LAST + 1 + i, 3, 3)); /* a pipelined request */
+        assert_false(shows(3, LAST, 2, 0)); /* accepted, but repairs nothing */
+    }
+    assert_true(shows(4, LAST + 1, 3, 0)); /* the next leader */
+}
+
+REJECTION_TEST(leader_that_goes_back_one_entry_at_a_time_causes_three_lines)
+{
+    start(2, 0);
+    for (raft_index i = 0; i < LAST; i++, now_ns += NS_PER_S) {
+        assert_int_equal(shows(3, LAST - i, 3, 3), i < 3);
+    }
+}
+
+REJECTION_TEST(repair_at_every_write_causes_three_lines_per_second)
+{
+    start(2, 0);
+    for (raft_index i = 0; i < 30; i++, now_ns += 100 * NS_PER_MS) {
+        assert_int_equal(shows(3, LAST + i + 1, 2, 0), i % 10 < 3);
+        assert_false(shows(3, LAST + i, 2, 2));
+    }
+}
+
+/* A second passes between the requests, so that no repairs share the limit. */
+REJECTION_TEST(every_repair_among_random_requests_shows_one_to_three_lines)
+{
+    struct sim_random random = {1};
+    raft_term term = 3;
+    raft_index last = LAST, missing = 0;
+    unsigned count = 0;
+
+    start(2, 0);
+    for (int i = 0; i < 1000; i++, now_ns += NS_PER_S) {
+        const raft_index prev = last - 2 + sim_random_below(&random, 9);
+
+        if (sim_random_below(&random, 50) == 0) {
+            term++;
+            missing = 0;
+        }
+        const bool is_shown = shows(term, prev, 2, 2);
+
+        if (prev <= last) {
+            assert_false(is_shown);
+            last += prev == last;
+        } else if (missing <= last) {
+            assert_true(is_shown);
+            missing = prev;
+            count = 1;
+        } else {
+            count += is_shown;
+            assert_true(count <= 3);
+        }
+    }
+}
