@@ -18,13 +18,13 @@ static bool record_rejection(struct log_repair *repair, raft_index index)
          * that begin within one second share the limit. */
         if (now_ns >= repair->next_reset_ns) {
             repair->next_reset_ns = now_ns + NS_PER_S;
-            repair->shown_count = 0;
+            repair->rejection_count = 0;
         }
     } else if (index >= repair->lowest_rejected) {
         return false;
     }
     repair->lowest_rejected = index;
-    return ++repair->shown_count <= MAX_REJECTIONS_SHOWN;
+    return ++repair->rejection_count <= MAX_REJECTIONS_SHOWN;
 }
 
 bool log_repair_step(struct log_repair *repair, const struct raft_input *in,

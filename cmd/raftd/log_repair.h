@@ -18,8 +18,8 @@ struct log_repair {
     raft_term term;
     bool is_under_way;
     raft_index first_rejected, lowest_rejected; /* values of prev_log_index */
-    unsigned shown_count;
-    uint64_t next_reset_ns; /* the earliest time to reset shown_count */
+    unsigned rejection_count;
+    uint64_t next_reset_ns; /* the earliest time to reset rejection_count */
 };
 
 /* Call this after each raft_step() that handles a message. Returns true if `in`
