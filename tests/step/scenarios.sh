@@ -103,9 +103,10 @@ for line in 'elct S1' 'elect S9'; do
     lacks "the invalid line $line" 'Try:|reakpoint'
 done
 
-printf 'servers 3\ntick S1 1\n' >"$mine"
-follow "$mine"
-shows "a scenario in which nothing happens" 'at each input' 'step.c:'
+long_word=$(printf '选举%.0s' {1..20})
+printf 'servers 3\ntick S1 1\nsay The\tend: %s\n' "$long_word" >"$mine"
+follow "$mine" "${to_the_end[@]}"
+shows "a scenario in which nothing happens" 'at each input' 'step.c:' 'The end:' "$long_word"
 
 {
     echo 'servers 3'

@@ -6,25 +6,33 @@
 #
 # shellcheck shell=bash disable=SC2154,SC2034 # step.sh has the variables that describe the test
 
-CAPTION_ROWS=8 # what is left of 24 rows, beside the source and five servers
+CAPTION_ROWS=7 # what is left of 24 rows, beside the source and five servers
 
-# Prints the places for a stop's breakpoints. For "any", and for a handler that the student has
-# renamed, those are all handlers. An assertion may fail before a handler runs.
-# shellcheck disable=SC2046 # functions contain no spaces
+# The student may have renamed a handler, or marked a rule in a way that sites.awk does not find.
 places_of() { # rule or handler
-    local tag=$1 places=''
+    local tag=$1
     case $1 in
-    [A-Z]*) rule_sites | grep . && return ;;
-    raft_*) places=$(definitions_of "$1") ;;
-    esac
-    echo "${places:-$(definitions_of on_tick $(grep -o 'raft_on_[a-z_]*' raft/step.c | sort -u))}"
-    echo raft/node/core_hooks.c:raft_panic
+    [A-Z]*) rule_sites ;;
+    *) definitions_of "$1" ;;
+    esac | grep . || echo raft/step.c:raft_step
 }
 
+# Unlike fold, this never splits a word, and so never a character of several bytes.
 wrap() { # paragraphs that are separated by tabs
     local columns=80
     [[ $DEBUGGER != *lldb* ]] || columns=70 # it puts 10 characters before each line
-    printf '%s\n' "$1" | tr '\t' '\n' | sed '/^$/d' | fold -s -w $columns
+    printf '%s\n' "$1" | tr '\t' '\n' | awk -v columns=$columns 'NF {
+        row = $1
+        for (i = 2; i <= NF; i++) {
+            if (length(row " " $i) < columns) {
+                row = row " " $i
+            } else {
+                print row
+                row = $i
+            }
+        }
+        print row
+    }'
 }
 
 # Prints a caption, and adds the rule's text if there is room for it.
@@ -42,8 +50,8 @@ caption_with_rule() { # paragraphs, rule or handler
 
 write_scenario_walk() ( # number of stops; reads the plan
     export LC_ALL=C
-    arguments=(play "$file" "$session.steps")
-    begin_walk
+    panic=raft/node/core_hooks.c:raft_panic
+    begin_walk $panic
     # The settings leave room for `say`. The breakpoint is for raft_lldb.py, without which the
     # walk is only slower.
     cat >>"$session.lldb" <<'END'
@@ -55,9 +63,12 @@ END
         read -r step place earlier
         read -r caption
         echo "$step"
+        places=$(places_of "$place")
+        ((number < $1)) || places+=" $panic" # an assertion may fail before the handler runs
+        # The condition resets the variable, because a line may run several times in one step.
         write_stop "walk_due_stop == $number && (walk_due_stop = 0) == 0" \
             "$(caption_with_rule "$earlier"$'\t'"[$number of $1] $caption" "$place")" \
-            'pservers short' "$(places_of "$place")" " --breakpoint-name walk --breakpoint-name stop$number"
+            'pservers short' "$places" " --breakpoint-name walk --breakpoint-name stop$number"
     done >"$session.steps"
     read -r _ _ caption
     { echo && wrap "$caption"; } >>"$session.steps"
@@ -66,12 +77,15 @@ END
 # Writes the sessions. Fails if the trial run finds no stop, and exits if the scenario is invalid.
 prepare_scenario_walk() {
     local status=0 count
-    arguments=(play "$file" /dev/null)
-    # A student's code may print, crash or never return.
+    arguments=(play "$file" "$session.steps")
+    : >"$session.steps"
+    # A student's code may print, crash or never return. `&& :` keeps the subshell alive, so that
+    # its report of a crash is discarded too.
     (ulimit -c 0 && ulimit -S -t 10 && "$executable" plan "$file" "$session.plan" && :) \
         </dev/null >/dev/null 2>&1 || status=$?
     ((status != 65)) || refuse "$(cat "$session.plan")"
-    ((status == 0)) && count=$(LC_ALL=C grep -c '^[0-9]' "$session.plan") || return 1
+    ((status == 0)) || return 1
+    count=$(LC_ALL=C grep -c '^[0-9]' "$session.plan") || true
     write_scenario_walk "$count" <"$session.plan"
-    echo "Each stop is just before its line of C runs. Type continue for the next."
+    ((count > 0)) && echo "Each stop is just before its line of C runs. Type continue for the next."
 }

@@ -3,7 +3,21 @@
  * caption.c - joins a caption's sentences into labelled paragraphs. */
 #include "cmd/raftsim/walk/caption.h"
 
+#include <string.h>
+
 #include "cmd/narrate/escape.h"
+
+static void print_text(FILE *out, const char *text)
+{
+    char plain[ESCAPE_TERMINAL_BYTES], escaped[ESCAPE_TERMINAL_BYTES];
+
+    snprintf(plain, sizeof(plain), "%s", text);
+    for (char *tab = strchr(plain, '\t'); tab != NULL;
+         tab = strchr(tab, '\t')) {
+        *tab = ' ';
+    }
+    fputs(escape_terminal(plain, escaped), out);
+}
 
 void caption_add(struct caption *caption, enum caption_part part,
                  const char *text)
@@ -15,7 +29,6 @@ void caption_add(struct caption *caption, enum caption_part part,
         [CAPTION_PRESENT] = "Now: ",
         [CAPTION_FUTURE] = "About to happen: ",
     };
-    char escaped[ESCAPE_TERMINAL_BYTES];
 
     if (caption->out == NULL) {
         caption->out = arena_text_open(&caption->texts);
@@ -25,7 +38,7 @@ void caption_add(struct caption *caption, enum caption_part part,
     } else {
         fprintf(caption->out, "\t%s", labels[part]);
     }
-    fputs(escape_terminal(text, escaped), caption->out);
+    print_text(caption->out, text);
     caption->last_part = part;
 }
 

@@ -18,6 +18,7 @@
 
 /* ---- The trial run ------------------------------------------------------- */
 
+/* recording_create_until_failure() requires a callback. */
 static void ignore_failure(void)
 {
 }

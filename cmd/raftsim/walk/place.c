@@ -70,11 +70,39 @@ bool walk_rule_precedes_handler(enum raft_rule rule)
     return rule == MB_8 || rule == ALL_2 || rule == VF_1;
 }
 
-const char *walk_handler_of(const struct raft_message *message)
+const char *walk_input_handler(enum raft_input_type type)
 {
-    if (message == NULL) {
-        return "any";
+    switch (type) {
+    case RAFT_IN_START:
+        return "raft_on_start";
+    case RAFT_IN_TICK:
+        return "on_tick";
+    case RAFT_IN_MESSAGE:
+        return "on_message";
+    case RAFT_IN_PROPOSE:
+        return "raft_on_propose";
+    case RAFT_IN_PERSISTED:
+        return "raft_on_persisted";
+    case RAFT_IN_APPLIED:
+        return "raft_on_applied";
+    case RAFT_IN_READ:
+        return "raft_on_read";
+    case RAFT_IN_TRANSFER:
+        return "raft_on_transfer";
+    case RAFT_IN_SNAPSHOT_TAKEN:
+        return "raft_on_snapshot_taken";
+    case RAFT_IN_SNAPSHOT_STORED:
+        return "raft_on_snapshot_stored";
+    case RAFT_IN_SNAPSHOT_FAILED:
+        return "raft_on_snapshot_failed";
+    case RAFT_IN_CHANGE:
+        return "raft_on_change";
     }
+    return "raft_step";
+}
+
+const char *walk_message_handler(const struct raft_message *message)
+{
     switch (message->type) {
     case RAFT_REQUEST_VOTE:
         return message->request_vote.pre_vote ? "raft_on_pre_vote"
@@ -94,5 +122,5 @@ const char *walk_handler_of(const struct raft_message *message)
     case RAFT_TIMEOUT_NOW:
         return "raft_on_timeout_now";
     }
-    return "any";
+    return "on_message";
 }

@@ -19,8 +19,9 @@ enum raft_rule walk_rule_of(const struct sim_event *step);
 /* Returns true if the core tests this rule before it calls a handler. */
 bool walk_rule_precedes_handler(enum raft_rule rule);
 
-/* Returns the name of the function that handles a message, as a static string.
- * For NULL it returns "any", which stands for the first handler that runs. */
-const char *walk_handler_of(const struct raft_message *message);
+/* These return the name of the function that handles an input, as a static
+ * string. */
+const char *walk_input_handler(enum raft_input_type type);
+const char *walk_message_handler(const struct raft_message *message);
 
 #endif

@@ -11,6 +11,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "cmd/raftsim/cluster/sim_guard.h"
 #include "cmd/raftsim/recording/narrate_event.h"
 #include "cmd/raftsim/walk/caption.h"
 #include "cmd/raftsim/walk/place.h"
@@ -40,6 +41,7 @@ struct step {
     uint64_t number;
     /* A message's arrival or the server's start. NULL for other inputs. */
     const struct sim_event *input;
+    const char *handler; /* used unless `input` is a message */
     enum raft_rule rule;
     struct narration outcome;
     enum sentence_importance least; /* of the sentences worth showing */
@@ -62,14 +64,19 @@ static void add_mentions(struct plan *plan)
     plan->mentioned.count = 0;
 }
 
+static const char *handler_of(const struct step *step)
+{
+    return step->input != NULL && step->input->what == SIM_RECEIVED
+               ? walk_message_handler(step->input->message)
+               : step->handler;
+}
+
 /* Prints the stop's place, what has been said since the last stop, and the
  * scenario's line. */
 static void begin_stop(struct plan *plan, const struct step *step,
                        bool is_at_rule)
 {
     const struct scenario_event *line = plan->line->event;
-    const struct raft_message *message =
-        step->input != NULL ? step->input->message : NULL;
 
     add_mentions(plan);
     const char *earlier = caption_take(&plan->caption);
@@ -78,8 +85,7 @@ static void begin_stop(struct plan *plan, const struct step *step,
         add_heading(plan);
     }
     fprintf(plan->out, "%" PRIu64 " %s %s%s\n", step->number,
-            is_at_rule ? raft_rule_text(step->rule)->tag
-                       : walk_handler_of(message),
+            is_at_rule ? raft_rule_text(step->rule)->tag : handler_of(step),
             caption_take(&plan->caption), earlier);
     caption_add(&plan->caption, CAPTION_NOTE,
                 recording_printf(plan->recording, "Line %d: %s", line->line,
@@ -88,7 +94,7 @@ static void begin_stop(struct plan *plan, const struct step *step,
 
 static void end_stop(struct plan *plan, const struct step *step)
 {
-    /* The run's own error message follows, so a question need not be spoilt. */
+    /* The failure would answer the question. The run reports it anyway. */
     if (step->failure != NULL && !plan->has_question) {
         caption_add(&plan->caption, CAPTION_FUTURE, step->failure);
     }
@@ -170,17 +176,12 @@ static bool is_late_result(const struct plan *plan,
             find(plan, plan->begin, SIM_PROPOSED) != NULL);
 }
 
-static bool is_first_step(const struct plan *plan, uint64_t number)
-{
-    return number == plan->line->steps_before + 1;
-}
-
 static void narrate_outcome(const struct plan *plan,
                             const struct sim_event *stepped,
                             struct narration *outcome)
 {
-    /* A write is reported after its effects, but is its line's first step. */
-    const struct sim_event *write = is_first_step(plan, stepped->step_number)
+    /* A write is reported after its effects, at the end of its line. */
+    const struct sim_event *write = stepped->input_type == RAFT_IN_PROPOSE
                                         ? find(plan, stepped, SIM_PROPOSED)
                                         : NULL;
 
@@ -229,6 +230,7 @@ static void describe_step(const struct plan *plan,
 {
     *step = (struct step){.number = stepped->step_number,
                           .input = input_before(plan, stepped),
+                          .handler = walk_input_handler(stepped->input_type),
                           .rule = walk_rule_of(stepped),
                           .least = SENTENCE_MINOR,
                           .failure = violation_at(plan, stepped)};
@@ -284,52 +286,57 @@ static void mention(struct plan *plan, const struct sim_event *event)
 static void plan_step(struct plan *plan, const struct sim_event *stepped)
 {
     const bool has_room = plan->stop_count < MAX_ORDINARY_STOPS;
-    const bool is_delivery = plan->line->event->verb == SCENARIO_DELIVER &&
-                             is_first_step(plan, stepped->step_number);
+    const enum scenario_verb verb = plan->line->event->verb;
+    /* The scenario names these inputs one by one, so each has a purpose. */
+    const bool is_named =
+        stepped->input_type == RAFT_IN_START ||
+        stepped->input_type == RAFT_IN_PROPOSE ||
+        (verb == SCENARIO_DELIVER &&
+         stepped->step_number == plan->line->first_step_number);
     struct step step;
 
     describe_step(plan, stepped, &step);
-    const bool is_restart = stepped->before == NULL;
     const bool is_notable =
         step.failure != NULL || (has_room && has_news(plan, &step));
 
     if (is_notable && !plan->has_question) {
         stop_at_outcome(plan, &step);
-    } else if (plan->has_question ||
-               (has_room && (is_delivery || is_restart))) {
+    } else if (plan->has_question || (has_room && is_named)) {
         stop_at_input(plan, &step);
     }
     narrate_outcome(plan, stepped, &plan->told);
 }
 
-static uint64_t total_steps(const struct plan *plan)
+/* Stops at the line's first step, if the recording has omitted that step. It
+ * omits those that change nothing, such as most ticks. */
+static void plan_omitted_step(struct plan *plan)
 {
-    return player_cluster(plan->recording->player)->totals.steps;
-}
+    const struct sim_event *recorded = find(plan, plan->begin, SIM_STEPPED);
+    const struct step step = {
+        .number = plan->line->first_step_number,
+        .handler = walk_input_handler(plan->line->first_input_type),
+        .rule = WALK_NO_RULE};
 
-/* The recording omits a step that changes nothing, such as most ticks. */
-static bool begins_with_omitted_step(const struct plan *plan)
-{
-    const struct recording_event *line = plan->line;
-    const struct sim_event *first = find(plan, plan->begin, SIM_STEPPED);
-    const bool is_last =
-        line == &plan->recording->events[plan->recording->event_count - 1];
-    const uint64_t steps_after =
-        is_last ? total_steps(plan) : line[1].steps_before;
-
-    return steps_after > line->steps_before &&
-           (first == NULL || !is_first_step(plan, first->step_number));
+    if (step.number > 0 &&
+        (recorded == NULL || recorded->step_number != step.number)) {
+        stop_at_input(plan, &step);
+    }
 }
 
 /* Stops in the step that a failed assertion or a crash has cut short. */
 static void plan_unfinished_step(struct plan *plan)
 {
+    const char *hint =
+        sim_guard_failure_class() == FAILURE_TIMEOUT
+            ? " To see where: continue, press Ctrl-C, and type bt."
+            : " To see where: continue, and type bt.";
     const struct step step = {
-        .number = total_steps(plan) + 1,
+        .number = player_cluster(plan->recording->player)->totals.steps + 1,
+        .handler = "raft_step",
         .input = input_before(plan, plan->end),
         .rule = WALK_NO_RULE,
-        .failure = recording_printf(plan->recording, "The run fails at %s.",
-                                    plan->recording->error.text)};
+        .failure = recording_printf(plan->recording, "The run fails at %s.%s",
+                                    plan->recording->error.text, hint)};
 
     stop_at_input(plan, &step);
 }
@@ -341,12 +348,13 @@ static void plan_line(struct plan *plan, const struct recording_event *line)
     plan->end = plan->begin + line->count;
     plan->told.count = 0;
 
-    if (line->event->verb == SCENARIO_EXPECT) {
-        plan->has_question = false; /* this line has the answer */
+    if (plan->has_question && line->event->verb == SCENARIO_EXPECT) {
+        /* No server has acted between the question and its answer. */
+        plan->has_question = false;
+        caption_add(&plan->caption, CAPTION_NOTE, "");
     }
-    if (plan->has_question && begins_with_omitted_step(plan)) {
-        stop_at_input(plan, &(struct step){.number = line->steps_before + 1,
-                                           .rule = WALK_NO_RULE});
+    if (plan->has_question) {
+        plan_omitted_step(plan);
     }
     for (const struct sim_event *event = plan->begin; event < plan->end;
          event++) {
