@@ -93,6 +93,15 @@ make_page
 edit '>= r->current_term)) {'
 hunt check || fail 11 "an equivalent fix is rejected"
 
+# A spare copy is named, and never run. The later checks show that removing it is enough.
+for copy in commit.bak.c 'commit copy.c'; do
+    sleep 1 # make 3.81 compares whole seconds
+    cp "$ours" "$B/bug/raft/$copy"
+    ! hunt check || fail 11 "the check passes beside $copy"
+    expect 11 "raft/$copy"
+    rm "$B/bug/raft/$copy"
+done
+
 # A new bug elsewhere is reported. Code that does not compile gets the compiler's error.
 mutate "$(mutant_named 50)" >"$B/bug/$(field "$(mutant_named 50)" file)"
 ! hunt check || fail 11 "the check passes although bug 50 was added"
