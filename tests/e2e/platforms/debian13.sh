@@ -105,6 +105,8 @@ run_checks() {
     check_reasons "$lab"
     check_solution "$lab"
 
+    bash tests/e2e/labs/new_compiler.sh
+
     echo "debian13: cmocka 2 ($SECONDS s)"
     C_INCLUDE_PATH=$cmocka_2/usr/include
     LD_LIBRARY_PATH=$cmocka_2/usr/lib/$(gcc -print-multiarch)
