@@ -27,7 +27,7 @@ static bool may_start_with(const char *body, size_t count, const char *prefix)
     return memcmp(body, prefix, count < length ? count : length) == 0;
 }
 
-/* Returns true if raftd may confirm the request `line` with this body. It
+/* Returns true if a server may confirm the request `line` with this body. It
  * confirms only a few writes with a JSON object, so for the others an object is
  * a gateway's notice. */
 static bool may_confirm(const char *line, const char *body, size_t count)
@@ -41,20 +41,36 @@ static bool may_confirm(const char *line, const char *body, size_t count)
            may_start_with(body, count, "false");
 }
 
+static bool reads_keys(const char *line)
+{
+    return strstr(line, "GET /v1/kv/") == line;
+}
+
+static bool lists_keys(const char *line)
+{
+    return reads_keys(line) &&
+           (strstr(line, "?recurse") != NULL || strstr(line, "?keys") != NULL);
+}
+
 bool proxy_is_web_page(const struct ctl_request *request,
                        const struct response_headers *headers, const char *body,
                        size_t count)
 {
-    if (headers->status >= 300) {
+    if (headers->has_index || headers->consul_index > 0) {
         return false;
     }
-    if (request->format == CTL_FILE) { /* a backup is a snapshot file */
-        return !has_type(headers, "application/octet-stream") ||
-               headers->length == 0 || !may_start_with(body, count, "RAFTSNAP");
+    /* A proxy may replace a server's 404 with its own page, so believe that for
+     * one key. Believing it for a list would make every key seem deleted. */
+    if (headers->status >= 300) {
+        return headers->status == 404 && lists_keys(request->line);
     }
-    /* raftd confirms some writes with an empty body, to which a proxy may add
-     * its default type. It confirms the others with JSON. */
-    if (strncmp(request->line, "GET ", 4) == 0 || headers->length == 0) {
+    if (headers->length == 0 || reads_keys(request->line)) {
+        return true;
+    }
+    if (request->format == CTL_FILE) { /* a backup is a snapshot file */
+        return !may_start_with(body, count, "RAFTSNAP");
+    }
+    if (strncmp(request->line, "GET ", 4) == 0) {
         return proxy_is_html(headers);
     }
     return has_type(headers, "text/") ||

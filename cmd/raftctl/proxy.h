@@ -10,10 +10,12 @@
 
 bool proxy_is_html(const struct response_headers *headers);
 
-/* Returns true if a response claims success, but its content type or the first
- * `count` bytes of its body show that it is not raftd's. A read is judged by
- * its type alone, because a stored value may be HTML. raftd sends that as
- * text/plain. */
+/* Returns true if a response would pass for the request's result, but is not a
+ * server's. `body` holds the first `count` bytes of its body.
+ *
+ * A response with Raft-Index or X-Consul-Index is always a server's. One with
+ * neither may be too: Consul confirms writes that way, and raftd omits both for
+ * a client that has not authenticated. */
 bool proxy_is_web_page(const struct ctl_request *request,
                        const struct response_headers *headers, const char *body,
                        size_t count);

@@ -121,6 +121,7 @@ static bool parse_field(const struct field *field,
     } else if (is_named(field, "Raft-Outcome")) {
         copy_value(field, headers->outcome, sizeof(headers->outcome));
     } else if (is_named(field, "Raft-Index")) {
+        headers->has_index = true;
         (void)response_headers_parse_number(field->value, field->value_bytes,
                                             10, &headers->index);
     } else if (is_named(field, "X-Consul-Index")) {

@@ -32,6 +32,7 @@ struct response_headers {
     /* The value of the Raft-Index header (a log index), or 0 if it is
      * missing. */
     uint64_t index;
+    bool has_index; /* Raft-Index is present; a new server sends 0 */
     /* The value of the X-Consul-Index header, or 0 if it is missing. */
     uint64_t consul_index;
     bool reports_staleness; /* X-Consul-LastContact is present */

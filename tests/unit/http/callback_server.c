@@ -24,6 +24,8 @@ struct mg_context *callback_server_start(int (*respond)(struct mg_connection *),
 void callback_server_send(struct mg_connection *connection, int status,
                           const char *body)
 {
-    mg_printf(connection, "HTTP/1.1 %d Test\r\nContent-Length: %zu\r\n\r\n%s",
+    mg_printf(connection,
+              "HTTP/1.1 %d Test\r\nRaft-Index: 1\r\n"
+              "Content-Length: %zu\r\n\r\n%s",
               status, strlen(body), body);
 }

@@ -11,6 +11,7 @@
 struct mg_context *callback_server_start(int (*respond)(struct mg_connection *),
                                          int *port);
 
+/* Responds as a server does, with the header Raft-Index. */
 void callback_server_send(struct mg_connection *connection, int status,
                           const char *body);
 

@@ -23,7 +23,8 @@ static atomic_int gateway_status;
 
 static int fail_as_proxy(struct mg_connection *connection)
 {
-    callback_server_send(connection, gateway_status, "<html>Gateway</html>");
+    mg_printf(connection, "HTTP/1.1 %d Test\r\nContent-Length: 6\r\n\r\n<html>",
+              gateway_status);
     return 1;
 }
 
@@ -81,12 +82,14 @@ HTTP_TEST(gateway_error_of_a_proxy_is_not_taken_for_a_refusal, f)
 
 struct page {
     int status;
-    const char *type, *body;
+    const char *type; /* further headers may follow it */
+    const char *body;
 };
 
 static const struct page pages[] = {
     {200, "text/html; charset=utf-8", HTML},
-    {200, "Text/HTML", ""},
+    {200, "Text/HTML", HTML},
+    {200, "", ""},
     {203, "application/xhtml+xml", HTML},
     {200, "application/octet-stream", HTML},
     {200, "", "try again later\n"},
@@ -202,17 +205,88 @@ HTTP_TEST(only_repeatable_requests_move_on_from_a_web_page, f)
     mg_stop(proxy);
 }
 
-TEST(stored_html_and_empty_confirmations_are_not_taken_for_web_pages)
+/* Sends the request once to a proxy that responds with `response`. Fills
+ * `errors`, and returns the exit status. */
+static int status_after(const char *line, struct page response)
 {
-    static const struct page value = {200, "text/plain; charset=utf-8", HTML};
-    static const struct page confirmation = {200, "text/plain", ""};
+    const struct ctl_request request = {
+        .line = line, .allows_not_found = true, .format = CTL_TEXT};
+    int port;
+    struct mg_context *proxy = callback_server_start(send_page, &port);
+    char server[32];
+    struct ctl c = {
+        .servers = server, .all_servers = server, .error_text = errors};
 
-    page = &value;
-    assert_int_equal(run_behind(send_page, "get", "k", NULL), CTL_OK);
-    assert_string_equal(output, HTML);
-    page = &confirmation;
-    assert_int_equal(run_behind(send_page_after_write, "put", "k", "v"),
-                     CTL_OK);
+    (void)snprintf(server, sizeof(server), ":%d", port);
+    page = &response;
+    const int status = ctl_request(&c, &request);
+
+    mg_stop(proxy);
+    page = NULL;
+    free(c.text);
+    return status;
+}
+
+TEST(doubtful_response_is_believed_only_with_an_index_header)
+{
+    static const struct {
+        const char *line;
+        struct page response;
+    } rows[] = {{"PUT /v1/session/renew/1", {200, "", ""}},
+                {"POST /key?as=pair", {200, "text/plain", ""}},
+                {"POST /incr/n", {200, "text/plain", "1"}},
+                {"GET /readyz", {200, "", ""}},
+                {"GET /v1/kv/k?raw", {200, "text/plain", "Back soon"}},
+                {"GET /v1/kv/k?raw", {200, "text/html", HTML}},
+                {"GET /v1/kv/?keys", {404, "text/html", HTML}},
+                {"GET /v1/kv/?recurse&wait=5s", {404, "", ""}}};
+    static const char *const headers[] = {"raft-index: 0", "X-Consul-Index: 7"};
+
+    for (size_t i = 0; i < T_COUNT(rows); i++) {
+        struct page response = rows[i].response;
+        char type[64];
+
+        assert_int_equal(status_after(rows[i].line, response), CTL_NO_LEADER);
+        assert_contains(errors, "no Raft-Index header");
+        response.type = type;
+        for (size_t j = 0; j < T_COUNT(headers); j++) {
+            (void)snprintf(type, sizeof(type), "%s\r\n%s",
+                           rows[i].response.type, headers[j]);
+            assert_int_equal(status_after(rows[i].line, response),
+                             response.status == 200 ? CTL_OK : CTL_NOT_FOUND);
+        }
+    }
+}
+
+TEST(confirmations_health_checks_and_missing_keys_need_no_index_header)
+{
+    const struct page confirmation = {200, "application/json", "true"};
+    const struct page session = {200, "application/json", "{\"ID\":\"1\"}"};
+    const struct page ready = {200, "text/plain", "ready\n"};
+    const struct page missing = {404, "text/html", HTML};
+
+    assert_int_equal(status_after("PUT /v1/kv/k?", confirmation), CTL_OK);
+    assert_int_equal(status_after("PUT /v1/session/create", session), CTL_OK);
+    assert_int_equal(status_after("GET /readyz", ready), CTL_OK);
+    assert_int_equal(status_after("GET /v1/kv/k?raw", missing), CTL_NOT_FOUND);
+}
+
+TEST(write_that_gets_only_404s_names_a_proxy_as_a_possible_cause)
+{
+    static const struct page missing = {404, "text/html", HTML};
+
+    page = &missing;
+    assert_int_equal(run_behind(send_page, "put", "k", "v"), CTL_REJECTED);
+    assert_contains(errors, "a proxy responds with 404");
+}
+
+TEST(backup_is_accepted_whatever_its_content_type)
+{
+    static const struct page backup = {200, "text/html", "RAFTSNAP and more"};
+
+    page = &backup;
+    assert_int_equal(run_behind(send_page, "backup", "-", NULL), CTL_OK);
+    assert_string_equal(output, backup.body);
 }
 
 TEST(plain_refusal_of_a_proxy_is_not_blamed_on_the_input)
