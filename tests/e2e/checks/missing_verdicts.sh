@@ -70,6 +70,14 @@ stub nm
 stub objdump 'echo .text 0 raft_step'
 expect_failure 'do not show' sh tests/check/purity.sh core.o
 
+# ---- Documents -----------------------------------------------------------------
+
+# An option counts only for the program that has it, and this simulator lists none.
+stub raftsim
+printf '    %s\n' 'raftd --lab --json data' '$ raftctl list --json --lab | jq --tab' 'raftsim --random' >"$work/page"
+expect_failure 'raftd has no option --json*raftctl has no option --lab*raftsim has no option --random*: 3 things' \
+    sh tests/check/docs.sh raftsim "$work/page"
+
 # ---- Compilers and test runners --------------------------------------------------
 
 make=(make -s B="$work" RAFT_DEPS=check)
