@@ -34,7 +34,7 @@ says_everything() { # scenario file
     while read -r text; do
         texts+=("$text")
     done < <(sed -n 's/^say  *//p' "$1" | tr -s ' ' | tr '`*' '?')
-    seen=$(sed 's/^(lldb)  #//' <<<"$seen" | tr -s '\r\n ' ' ') shows "the texts of $1" "${texts[@]}"
+    seen=$(tr -s '\r\n ' ' ' <<<"${seen//(lldb)  #/}") shows "the texts of $1" "${texts[@]}"
 }
 
 mine="$work/it's mine.raft"

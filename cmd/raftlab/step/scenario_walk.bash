@@ -51,8 +51,9 @@ caption_with_rule() { # paragraphs, rule or handler
 write_scenario_walk() ( # number of stops; reads the plan
     export LC_ALL=C
     panic=raft/node/core_hooks.c:raft_panic
-    begin_walk $panic
-    # The settings leave room for `say`. The breakpoint is for raft_lldb.py, without which the
+    write_sessions 0 $panic
+    compact_lldb_output
+    # These settings leave more room for `say`. The breakpoint is for raft_lldb.py, without which the
     # walk is only slower.
     cat >>"$session.lldb" <<'END'
 settings set stop-line-count-after 1
