@@ -4,7 +4,7 @@
 # every lab's folder. SOURCE_FOLDERS lists the folders in which wildcards look for C files.
 
 # make splits a name such as "election copy.c", and the shell misreads "election(1).c".
-UNUSABLE_NAMES = "*[ ()'&;]*.c"
+UNUSABLE_NAMES = "*[ ()'&;:]*.c"
 ifneq ($(filter-out clean help help-all cluster-down cluster-status,$(or $(MAKECMDGOALS),all)),)
 UNUSABLE_FILE := $(shell find $(SOURCE_FOLDERS) -name $(UNUSABLE_NAMES) ! -name '.*' 2>/dev/null | sed q)
 ifneq ($(UNUSABLE_FILE),)
