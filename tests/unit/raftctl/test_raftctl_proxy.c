@@ -277,7 +277,7 @@ TEST(write_that_gets_only_404s_names_a_proxy_as_a_possible_cause)
 
     page = &missing;
     assert_int_equal(run_behind(send_page, "put", "k", "v"), CTL_REJECTED);
-    assert_contains(errors, "a proxy responds with 404");
+    assert_contains(errors, "the 404 came from a proxy");
 }
 
 TEST(backup_is_accepted_whatever_its_content_type)
