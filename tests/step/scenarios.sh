@@ -69,7 +69,7 @@ mark    "Quoted", `1200+34`, $pc, $(echo 12)34, 100%s, a\tb \
 tick    S1 3
 say     Predict: does the timer run?
 tick    S1 1
-timeout S1
+tick    S1 6
 say     Predict: does S2 vote?
 deliver S1>S2
 deliver S2>S1
