@@ -236,8 +236,8 @@ static void describe_step(const struct plan *plan,
                           .failure = violation_at(plan, stepped)};
     narrate_outcome(plan, stepped, &step->outcome);
 
-    /* A leader first learns what a follower has stored, which is minor news. If
-     * more follows, that has already happened when the walk stops. */
+    /* A leader first learns what a follower has stored, which is minor news. A
+     * stop for major news comes later in the step, and so leaves that out. */
     if (walk_has_rule(stepped, LDR_3A)) {
         if (has_major_sentence(&step->outcome)) {
             step->least = SENTENCE_MAJOR;

@@ -8,7 +8,7 @@
 
 /* Prints two lines for each stop. The first is "STEP PLACE CAPTION", with what
  * has been said since the last stop, and the second is the rest of the caption.
- * The reader puts the stop's number between them.
+ * scenario_walk.bash puts the stop's number between them.
  * A last line, "end - CAPTION", has what remains to be said when the run ends.
  *
  * STEP is a sim_event's step_number. PLACE is a rule's tag or a handler (see
