@@ -6,6 +6,8 @@
 #
 # Any other scenario has buttons with values of the first field that its next `expect`
 # line checks (cmd/raftsim/recording/quiz.h). Its question must ask for that field.
+#
+# A question must be followed by an event, and not by a heading, which could give the answer.
 
 BEGIN {
     SLIDES = "/(intro|without)-[^/]*$"
@@ -56,6 +58,7 @@ $1 == "say" && /Predict:/ {
     check_answered()
     place = FILENAME ":" FNR
     question = substr($0, index($0, "Predict:"))
+    has_event = 0
     next
 }
 question == "" { next }
@@ -64,6 +67,10 @@ $1 == "say" && question !~ /[?]/ {
     question = question " " $0
     next
 }
+!has_event && ($1 == "mark" || $1 == "expect") {
+    complain(place ": `" $1 "` comes before the event that \"" question "\" is about")
+}
+NF > 0 && $1 != "say" && $1 !~ /^#/ { has_event = 1 }
 FILENAME ~ SLIDES && /^say +(Yes|No)[.]/ { check_slide($2) }
 FILENAME !~ SLIDES && $1 == "expect" { check_quiz($2) }
 

@@ -6,6 +6,7 @@
  * In a template, "@" stands for the server that the question is about, and "*"
  * stands for the answer. Some questions also name a follower or a key, for
  * which "#" stands. */
+#include <ctype.h>
 #include <string.h>
 
 #include "cmd/raftsim/recording/recording.h"
@@ -94,12 +95,20 @@ static bool is_field(const char *what, const char *field)
 }
 
 /* Returns the sentence template `text` with its placeholders filled in. `what`
- * is the subject of the quiz question, such as "S1.match[S2]". */
+ * is the subject of the quiz question, such as "S1.match[S2]". If the scenario
+ * disables a rule, the sentence begins by saying so. */
 static const char *fill_template(struct recording *recording, const char *text,
                                  const char *what, const char *answer)
 {
+    const char *disabled_rule = recording_disabled_rule(recording);
     FILE *out = arena_text_open(&recording->arena);
 
+    if (disabled_rule != NULL) {
+        fprintf(out, "Without %s, ", disabled_rule);
+        if (isupper((unsigned char)*text)) {
+            fputc(tolower((unsigned char)*text++), out);
+        }
+    }
     for (; *text != '\0'; text++) {
         if (*text == '@') {
             /* Insert the server's name: "S1" in "S1.match[S2]". */

@@ -72,9 +72,11 @@ function chapterSlides(name) {
 }
 
 // The first slide of a lesson asks its question, and the last one answers it without a picture.
+// A terminal plays one run, but the slides show both, so their prediction says which one it means.
 function lessonSlides(tag) {
   return slidesOf([lessonName(tag, 'with'), lessonName(tag)]).map((slide, i, all) => ({...slide,
-    headline: i === 0 ? questionOf(tag) : slide.headline, isAnswer: i === all.length - 1,
+    headline: i === 0 ? questionOf(tag) : slide.headline.replace('Predict:', 'Predict: in Raft,'),
+    isAnswer: i === all.length - 1,
     hidden: slide.shows.includes('timer') ? [] : ['timer']}));
 }
 

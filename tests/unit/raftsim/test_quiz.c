@@ -160,6 +160,48 @@ TEST(questions_and_answers_are_phrased_in_plain_english)
     }
 }
 
+static size_t lesson_count;
+
+static void check_lesson(const struct scenario *scenario)
+{
+    const char *rule = strstr(scenario->source, "\ntitle    Without ");
+    char opening[64];
+    struct tui_fixture tui;
+
+    if (rule == NULL) {
+        return;
+    }
+    rule = strstr(rule, "Without ");
+    snprintf(opening, sizeof(opening), " %.*s, ", (int)strcspn(rule, ":"),
+             rule);
+    tui_open_text(&tui, scenario->source);
+
+    const struct timeline *timeline = &tui.controller.timeline;
+    const struct question *question = &timeline->recording->questions[0];
+    const char key[] = {quiz_answer_key(question, 0), '\0'};
+
+    t_u64_eq(timeline->recording->question_count, 1);
+    while (timeline->position < question->asked) {
+        tui_press(&tui, "n");
+    }
+    tui_assert_shows(&tui, opening);
+    tui_assert_shows(&tui, "Predict:");
+    assert_null(strstr(strstr(tui.shown, "Predict:"), "Raft"));
+    tui_press(&tui, key);
+    t_u64_eq(timeline->position, question->revealed_at);
+    tui_assert_shows(&tui, opening);
+    assert_non_null(strstr(scenario->source, "without: say Without this rule"));
+    tui_close(&tui);
+    lesson_count++;
+}
+
+/* A terminal plays only the run without the rule, which is not Raft. */
+TEST(lessons_question_and_verdict_name_the_disabled_rule)
+{
+    for_each_scenario(check_lesson);
+    assert_true(lesson_count >= 21);
+}
+
 TEST(number_of_quiz_questions_in_a_scenario_is_limited)
 {
     static const char more[] = ASK "expect S1.term=0\n";
