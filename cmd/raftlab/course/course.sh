@@ -47,6 +47,10 @@ pre { overflow-x: auto; padding: .5em; border: 1px solid #8888; }
 summary { cursor: pointer; }
 </style>
 <h1>A course on Raft: instructor's page</h1>
+<p>Each exam question shows the servers' states. <code>log</code> lists the term of each entry:
+<code>n</code> marks a no-op and <code>c</code> a configuration, and <code>(3)</code> means that a
+snapshot has replaced the first three entries. A leader also has its matchIndex (<code>match</code>)
+and nextIndex (<code>next</code>) for each server, and its waiting <code>reads</code>.</p>
 END
 weeks() { sed -n '/^## An eight-week/,$p' docs/teaching.md | grep -E '^\| [1-9] \|'; }
 weeks | while IFS='|' read -r _ week sections _ play lab bugs _; do
