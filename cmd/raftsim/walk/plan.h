@@ -11,9 +11,9 @@
  * scenario_walk.bash puts the stop's number between them.
  * A last line, "end - CAPTION", has what remains to be said when the run ends.
  *
- * STEP is a sim_event's step_number. PLACE is a rule's tag or a handler (see
- * place.h), and caption.h has the format of CAPTION. The recording must come
- * from recording_create_until_failure(). */
+ * STEP is a sim_event's step_number, which consecutive stops may share. PLACE
+ * is a rule's tag or a handler (see place.h), and caption.h has the format of
+ * CAPTION. The recording must come from recording_create_until_failure(). */
 void walk_print_plan(FILE *out, struct recording *recording);
 
 #endif
