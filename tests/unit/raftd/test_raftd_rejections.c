@@ -44,6 +44,13 @@ static void send_nothing(void *self, const struct raft_message *message)
     (void)message;
 }
 
+static void create_node(const struct raft_options *options)
+{
+    node_fixture_create_observed(&fixture, options,
+                                 &(struct raft_observer){&raftd, on_step});
+    raftd.server.node = fixture.node;
+}
+
 static int set_up(void **state)
 {
     static const struct raftd_options options = {.server.name = "S1"};
@@ -57,9 +64,7 @@ static int set_up(void **state)
                        .server = {.storage = &storage, .net = &net},
                        .events = {.is_open = true, .descriptor = event_pipe[1]},
                        .injector.transport.send = send_nothing};
-    node_fixture_create_observed(&fixture, &raft_options_paper,
-                                 &(struct raft_observer){&raftd, on_step});
-    raftd.server.node = fixture.node;
+    create_node(&raft_options_paper);
     return fcntl(event_pipe[0], F_SETFL, O_NONBLOCK);
 }
 
@@ -155,6 +160,35 @@ REJECTION_TEST(voter_that_has_lost_entries_says_so)
     assert_string_equal(request_vote(3, LAST, 2),
                         "S1 denies its vote to S2 in term 3: it has lost "
                         "entries that the candidate may lack\n");
+}
+
+REJECTION_TEST(ignored_request_vote_is_shown_only_if_it_is_from_a_member)
+{
+    struct raft_message request = {
+        .type = RAFT_REQUEST_VOTE,
+        .from = 3,
+        .to = 1,
+        .term = 4,
+        .request_vote = {.candidate_id = 3, .asked_term = 4}};
+
+    node_fixture_destroy(&fixture);
+    create_node(&(struct raft_options){.stickiness = true});
+    start(RAFT_NO_SERVER, 0);
+    assert_int_equal(node_fixture_receive_append(&fixture, 3, LAST, 2, 0),
+                     RAFT_OK);
+    (void)read_lines();
+    assert_int_equal(raft_node_receive(fixture.node, &request), RAFT_OK);
+    assert_string_equal(read_lines(), "S1 ignores S3's RequestVote: a leader "
+                                      "may still be active (section 6)\n");
+    request.term = 3;
+    request.request_vote.pre_vote = true;
+    assert_int_equal(raft_node_receive(fixture.node, &request), RAFT_OK);
+    assert_string_equal(read_lines(), "");
+    request.term = 4;
+    request.request_vote.pre_vote = false;
+    request.from = request.request_vote.candidate_id = 9;
+    assert_int_equal(raft_node_receive(fixture.node, &request), RAFT_OK);
+    assert_string_equal(read_lines(), "");
 }
 
 /* ---- The consistency check ----------------------------------------------- */
