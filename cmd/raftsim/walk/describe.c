@@ -111,8 +111,8 @@ void walk_narrate_outcome(const struct walk_line *line,
     }
 }
 
-/* Moves all sentences but the first. narrate_step() tells of a message's change
- * of role before what the message does to the log. */
+/* Moves all sentences but the first from `outcome` to `deletion`. The first is
+ * the change of role, which narrate_step() describes before the log. */
 static void split_off_deletion(struct walk_step *step)
 {
     step->deletion.count = step->outcome.count - 1;

@@ -196,7 +196,7 @@ static void check_lesson(const struct scenario *scenario)
 }
 
 /* A terminal plays only the run without the rule, which is not Raft. */
-TEST(lessons_question_and_verdict_name_the_disabled_rule)
+TEST(question_and_verdict_of_each_lesson_name_the_disabled_rule)
 {
     for_each_scenario(check_lesson);
     assert_true(lesson_count >= 21);
