@@ -118,8 +118,8 @@ struct raft_install_snapshot {
     /* True if this InstallSnapshot is only a heartbeat, with no chunk of data.
      * The follower's reply still says how many bytes it has stored. */
     bool is_heartbeat;
-    /* The size and checksum of the whole snapshot file. The follower uses them
-     * to avoid mixing chunks from different snapshots. */
+    /* The size of the snapshot file, and the checksum of its header. The
+     * follower uses them to avoid mixing chunks from different snapshots. */
     uint64_t file_bytes;
     uint32_t checksum;
     /* The leader numbers its rounds of heartbeats, and this is the latest

@@ -13,7 +13,7 @@ struct raft_snapshot {
     raft_index last_index; /* lastIncludedIndex; 0 if there is no snapshot */
     raft_term last_term;   /* lastIncludedTerm */
     uint64_t byte_count;   /* size of the whole snapshot file */
-    uint32_t checksum;     /* checksum of the whole snapshot file */
+    uint32_t checksum;     /* checksum of that file's header */
     /* The latest configuration as of last_index. Like everything in a snapshot,
      * it is committed. */
     struct raft_config config;
