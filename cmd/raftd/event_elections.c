@@ -99,15 +99,16 @@ void event_say_election(const struct raftd *raftd, const struct raft_input *in,
 
     if (now->role == RAFT_FOLLOWER && before->role != RAFT_FOLLOWER) {
         const char *reason = log_events_step_down_reason(out);
-        char old_term[48] = "";
+        char ended[64];
 
         if (has_rule(out, ALL_2)) {
-            snprintf(old_term, sizeof old_term, " has ended its term %" PRIu64,
+            snprintf(ended, sizeof ended,
+                     "a higher term has ended its term %" PRIu64,
                      before->current_term);
+            reason = ended;
         }
-        event_say(raftd, "steps down in term %" PRIu64 "%s%s%s", term,
-                  reason != NULL ? ": " : "", reason != NULL ? reason : "",
-                  old_term);
+        event_say(raftd, "steps down in term %" PRIu64 "%s%s", term,
+                  reason != NULL ? ": " : "", reason != NULL ? reason : "");
     }
     if (now->role != RAFT_FOLLOWER && is_new_term) {
         const bool was_asked =
