@@ -107,4 +107,11 @@ reload_has_failed() { grep -q "reload failed.*newline" "${log[1]}"; }
 wait_until 5 reload_has_failed || fail "the partial file is not rejected"
 echo >>"$work/secrets1"
 wait_until 5 have_reloaded links=2 1 || fail "the completed file is not loaded"
+
+# ---- Nor is one that ends before its tokens ------------------------------------
+
+printf 'link %s\nadmin ops 0123456789abcdef\n' "$first" >"$work/secrets1"
+wait_until 5 grep -q "reloaded the file.* tokens=1" "${log[1]}" || fail "the token is not loaded"
+printf 'link %s\n' "$first" >"$work/secrets1"
+wait_until 5 grep -q "reload failed.*no tokens left" "${log[1]}" || fail "the tokens are turned off"
 finish
