@@ -14,8 +14,7 @@
  * - u8 address length, then the address
  * - u8 name length, then the name (only in version 2)
  *
- * If no member has a name, we write version 1, which older releases can read.
- */
+ * If no member has a name, as in the simulator, we write version 1. */
 #include "raft/config.h"
 
 #include <string.h>

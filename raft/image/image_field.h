@@ -12,7 +12,7 @@
 #include "raft/image/image.h"
 
 enum image_mode { MEASURE, WRITE, READ };
-enum { IMAGE_VERSION = 3, IMAGE_VERSION_WITHOUT_VOTE_WAIT = 2 };
+enum { IMAGE_VERSION = 4 };
 
 /* Tells the serializer how to hide irrelevant details of a server's state, such
  * as the number of past disk writes. The model checker can then recognize a
