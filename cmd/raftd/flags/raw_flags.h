@@ -77,10 +77,6 @@ static inline bool flags_is_recovery_mode(const struct raftd_options *options)
 void flags_drop_overridden(struct raw_flags *raw_flags,
                            const struct raftd_options *options);
 
-/* Returns true if a server has already stored its data in the data directory.
- * Call this after flags_validate(). */
-bool settings_has_data(const struct raftd_options *options);
-
 /* The next three functions return 0, or an exit code after printing the error
  * on stderr. */
 
