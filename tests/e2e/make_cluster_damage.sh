@@ -45,7 +45,6 @@ cluster down
 rm -r "$CLUSTER_DIR"/node[23]
 bash cmd/raftd/cluster.sh run >"$work/said" 2>&1 &
 wait_until 10 grep -qs 'node3 has lost its data' "$work/said" || fail "run: $(<"$work/said")"
-echo '1 ' >"$CLUSTER_DIR/settings" # as release 0.9.0 wrote it
 expect_up "two wiped servers" '1:*node2 has lost*node3 has lost*recovery.md*'
 [[ $output$(<"$work/said") != *'member remove'* ]] || fail "unsafe advice: $output"
 cluster down

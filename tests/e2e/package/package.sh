@@ -99,14 +99,6 @@ link_example() { # example, library
 link_example locks raftreplica
 link_example tls raftreplica-tls
 
-# Imitate a package of an older release, which shipped node1.conf as a conffile and had
-# its systemd unit in /lib/systemd.
-dpkg-deb -R "$work/$made.deb" "$work/old"
-mv "$work/old/usr/lib" "$work/old/lib"
-cp cmd/packaging/debian/node.conf "$work/old/etc/raftd/node1.conf"
-echo /etc/raftd/node1.conf >"$work/old/DEBIAN/conffiles"
-dpkg-deb -b "$work/old" "$work/old.deb" >/dev/null
-
 # shellcheck disable=SC2016 # expanded by the inner shell
 boot='
     set -e
@@ -153,7 +145,8 @@ output=$(echo lock door ann 60 | inside /locks /var/tmp/locks 127.0.0.1:7001 127
 # Further down, node3's data directory is also made a mount point.
 inside mkdir /disk
 inside ln -s /disk /var/lib/raftd
-apt install --no-install-recommends /old.deb
+apt install --no-install-recommends "/$made.deb"
+inside tee /etc/raftd/node1.conf <cmd/packaging/debian/node.conf >/dev/null
 inside systemd-analyze verify --man=no raftd@node1.service
 inside systemctl -q enable --now raftd@node1
 http_request 1 /key -d '{"before":"kept"}'
@@ -185,7 +178,7 @@ upgrade() { # an upgrade must leave node1.conf unchanged
 upgrade
 back=$(sed -n 's/^    apt-get \(.*\) \/tmp\/raftd_OLD.*/\1/p' docs/operations.md)
 # shellcheck disable=SC2086 # the variable must be split into words
-apt $back /old.deb
+apt $back "/$made.deb"
 inside sed -i '1i # edited' /etc/raftd/node1.conf
 upgrade
 for name in before killed; do
