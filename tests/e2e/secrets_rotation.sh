@@ -105,8 +105,13 @@ stop_and_verify_writers
 printf 'link %s\nlink open' "$first" >"$work/secrets1"
 reload_has_failed() { grep -q "reload failed.*newline" "${log[1]}"; }
 wait_until 5 reload_has_failed || fail "the partial file is not rejected"
+check_passes() { "${RAFTD%/*}/raftctl" --server "${http[2]}" status --check >"$work/said" 2>&1; }
+check_blames_node_1() { ! check_passes && grep -q '^node1 .*secrets file' "$work/said"; }
+wait_until 10 check_blames_node_1 || fail "the check does not name node 1: $(<"$work/said")"
+wait_until 5 is_ready 1 || fail "a failed reload makes node 1 unready"
 echo >>"$work/secrets1"
 wait_until 5 have_reloaded links=2 1 || fail "the completed file is not loaded"
+wait_until 10 check_passes || fail "the check still fails: $(<"$work/said")"
 
 # ---- Nor is one that ends before its tokens ------------------------------------
 
