@@ -30,6 +30,10 @@ class Live(BrowserTest):
             self.browser.until("""(document.querySelector(`[data-member=${arguments[0]}]`)
                 || document).textContent?.includes(arguments[1])""", server, role)
 
+    def commands(self):
+        return self.browser.until("""document.querySelector('#live-commands code') &&
+            [...document.querySelectorAll('#live-commands code')].map((command) => command.textContent)""")
+
     def requested_hosts(self):
         """Returns the hosts that the page has contacted since the last call, and asserts that it
         sent only GET requests."""
@@ -46,12 +50,16 @@ class Live(BrowserTest):
         follower = next(name for name in NAMES if name != leader)
         self.browser.open(f'http://{HTTP[follower]}/')
         self.wait_for_roles(**{leader: 'leader'})
-        *_, write, read = self.browser.run("""return [...document.querySelectorAll(
-            '#live-commands code')].map((command) => command.textContent)""")
+        *_, write, read = self.commands()
         for command, expected in (write, 'true'), (read, 'world'):
             self.assertIn(HTTP[follower], command)
             response = subprocess.check_output(command + ' -sS --max-redirs 0', shell=True, text=True, timeout=60)
             self.assertEqual(response.strip(), expected)
+
+    def test_commands_name_no_process_of_another_cluster(self) -> None:
+        """These servers have the names that `make cluster` uses, but it has not started them."""
+        self.browser.open(f'http://{HTTP["node1"]}/')
+        self.assertEqual([command.split()[0] for command in self.commands()], ['curl'] * 3)
 
     def test_page_follows_the_cluster_while_servers_are_killed(self):
         leader = leader_at('node1')
