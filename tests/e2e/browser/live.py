@@ -6,8 +6,9 @@ import os
 import signal
 import subprocess
 import urllib.request
+from pathlib import Path
 
-from browser import BrowserTest, wait_for
+from browser import WORK, BrowserTest, wait_for
 
 NAMES = 'node1', 'node2', 'node3'
 HTTP = dict(zip(NAMES, os.environ['HTTP'].split()))
@@ -55,6 +56,24 @@ class Live(BrowserTest):
             self.assertIn(HTTP[follower], command)
             response = subprocess.check_output(command + ' -sS --max-redirs 0', shell=True, text=True, timeout=60)
             self.assertEqual(response.strip(), expected)
+
+    def test_commands_have_a_place_for_the_token_but_do_not_show_it(self) -> None:
+        token, (http, raft) = 'secret' * 4, os.environ['SPARE_ADDRESSES'].split()
+        secrets = Path(WORK, 'secrets')
+        secrets.write_text(f'admin ops {token}\n')
+        secrets.chmod(0o600)
+        server = subprocess.Popen([os.environ['RAFTD'], '-haddr', http, '-raddr', raft,
+                                   '--secrets', secrets, f'{WORK}/alone'], stderr=subprocess.DEVNULL)
+        self.addCleanup(server.wait)
+        self.addCleanup(server.kill)
+        wait_for('the server', lambda: subprocess.call(['curl', '-fs', '-o', os.devnull, f'http://{http}/readyz']) == 0)
+        self.browser.open(f'http://ops:{token}@{http}/')
+        shut_down, write, read = self.commands()
+        self.assertNotIn(token, self.browser.run('return document.body.innerText'))
+        responses = [subprocess.check_output(command.replace('TOKEN', token) + ' -fsS', shell=True, text=True, timeout=60)
+                     for command in (write, read, shut_down)]
+        self.assertEqual([response.strip() for response in responses[:2]], ['true', 'world'])
+        self.assertEqual(server.wait(60), 0)
 
     def test_commands_name_no_process_of_another_cluster(self) -> None:
         """These servers have the names that `make cluster` uses, but it has not started them."""
