@@ -80,6 +80,13 @@ class Live(BrowserTest):
         self.browser.open(f'http://{HTTP["node1"]}/')
         self.assertEqual([command.split()[0] for command in self.commands()], ['curl'] * 3)
 
+    def test_members_that_the_browser_cannot_reach_are_not_blamed(self) -> None:
+        """Every request fails, as when the server behind the only forwarded port dies."""
+        self.browser.open(f'http://{HTTP["node1"]}/')
+        self.commands()
+        self.browser.run('fetch = () => Promise.reject(new TypeError())')
+        self.assertIn('they may still be running', self.browser.until("byId('live-problem').textContent"))
+
     def test_page_follows_the_cluster_while_servers_are_killed(self):
         leader = leader_at('node1')
         first, last = (name for name in NAMES if name != leader)
