@@ -22,6 +22,28 @@ def leader_at(server, former=None):
                      if member['role'] == 'leader' and member['name'] != former), None)
 
 
+def members():
+    with urllib.request.urlopen(f'http://{HTTP["node1"]}/cluster', timeout=30) as response:
+        return json.load(response)['members']
+
+
+def set_members(wanted):
+    """Changes the membership. The request is repeated, because an election can make it fail."""
+    body = json.dumps({'members': wanted})
+    wait_for('the change', lambda: subprocess.call(
+        ['curl', '-fsL', '-o', os.devnull, '-XPUT', '-d', body, f'http://{HTTP["node1"]}/cluster']) == 0, 120)
+
+
+def remove_follower(test, open_page):
+    """Calls open_page() with a follower's name, removes it until the test ends, and returns that name."""
+    before = members()
+    name = 'node2' if leader_at('node1') == 'node3' else 'node3'
+    open_page(name)
+    test.addCleanup(set_members, before)
+    set_members([member for member in before if member['name'] != name])
+    return name
+
+
 class Live(BrowserTest):
     ignored_error = 'Failed to load resource'  # requests to a killed server fail
 
@@ -79,6 +101,12 @@ class Live(BrowserTest):
         """These servers have the names that `make cluster` uses, but it has not started them."""
         self.browser.open(f'http://{HTTP["node1"]}/')
         self.assertEqual([command.split()[0] for command in self.commands()], ['curl'] * 3)
+
+    def test_follower_that_was_removed_is_gone_from_its_own_page(self) -> None:
+        removed = remove_follower(self, lambda name: self.browser.open(f'http://{HTTP[name]}/'))
+        self.assertIn(f'has removed {removed}.', self.browser.until("byId('live-removed').textContent"))
+        listed = self.browser.run("return [...document.querySelectorAll('[data-member]')].map((row) => row.dataset.member)")
+        self.assertEqual(set(listed), set(NAMES) - {removed})
 
     def test_members_that_the_browser_cannot_reach_are_not_blamed(self) -> None:
         """Every request fails, as when the server behind the only forwarded port dies."""
