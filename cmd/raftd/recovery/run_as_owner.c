@@ -4,17 +4,24 @@
  * runs a recovery. */
 #include "cmd/raftd/recovery/run_as_owner.h"
 
+#include <limits.h>
 #include <pwd.h>
 #include <signal.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* Returns 0, as for root, if the directory does not exist yet. */
+/* Returns the user who runs the server, or 0 if the directory does not exist
+ * yet. The file "lock" is the better sign, because a container's root may serve
+ * from another user's directory. */
 static uid_t owner_of(const char *directory)
 {
+    char lock[PATH_MAX];
     struct stat status;
 
-    return stat(directory, &status) == 0 ? status.st_uid : 0;
+    snprintf(lock, sizeof lock, "%s/lock", directory);
+    return stat(lock, &status) == 0 || stat(directory, &status) == 0
+               ? status.st_uid
+               : 0;
 }
 
 bool run_as_owner_check(const char *directory)
@@ -24,8 +31,10 @@ bool run_as_owner_check(const char *directory)
     }
     fprintf(stderr,
             "raftd: %s: nothing was changed, because the directory's owner "
-            "could not open root's files. Run the command as that user: ",
-            directory);
+            "(user ID %lu) could not open root's files. Give root the "
+            "directory if root runs the server. Otherwise run the command as "
+            "that user: ",
+            directory, (unsigned long)owner_of(directory));
     run_as_owner_print_prefix(directory, stderr);
     fputs("raftd ...\n", stderr);
     return false;

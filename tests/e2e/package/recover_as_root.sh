@@ -32,5 +32,11 @@ command=$(printed_command raftd)
 assert_equal "the dry run under runuser" "$(printed_command runuser -u nobody -- raftd)" "$command"
 assert_matches "the printed command" "$(eval "$command")" '*Done.*'
 assert_equal "root's files" "$(find "$data" "$home/mount" -user root)" ''
+
+# In a container, root may serve from a directory that belongs to another user.
+mounted=${directory[leader % 3 + 1]}
+chown nobody "$mounted"
+run_raftd --force-new-cluster --confirm-data-loss "$mounted"
+assert_equal "a recovery of root's own files" "$exit_code" 0
 rm -r "$home"
 finish
