@@ -8,6 +8,7 @@
 
 #include "cmd/raftd/raftd.h"
 #include "cmd/raftd/recovery/kv_recovery.h"
+#include "cmd/raftd/recovery/recovery_report.h"
 
 static int refuse(const struct raftd_options *options,
                   const struct storage_error *error)
@@ -33,9 +34,7 @@ static void report(const struct raftd_options *options,
             "server      %016" PRIx64 " at %s\n"
             "new cluster %016" PRIx64 "\n"
             "new log     starts after index %" PRIu64 "\n\n"
-            "Now start this server without --restore. Then start the other "
-            "servers with empty\n"
-            "data directories, and add them with PUT /cluster.\n",
+            "Now start this server without --restore.\n" RECOVERY_NEXT_STEPS,
             backup->last_index, backup->last_term, options->server.directory,
             (uint64_t)created->identity.server_id,
             options->server.raft_advertise, created->identity.cluster_id,
