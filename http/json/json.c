@@ -44,10 +44,8 @@ static bool names_differ(const cJSON *object, struct json_error *error)
     }
     free(names);
     if (!differ) {
-        *error = (struct json_error){400,
-                                     "one object has a name twice: the JSON "
-                                     "body has a duplicate field; remove it",
-                                     NULL};
+        *error = (struct json_error){
+            400, "the JSON body has a duplicate field; remove it", NULL};
     }
     return differ;
 }
