@@ -111,6 +111,14 @@ static void read_answered(void *self, const struct raft_read_answer *answer)
              answer->confirmed);
 }
 
+static void change_ended(void *self, uint64_t change_id,
+                         enum raft_change_outcome outcome)
+{
+    (void)self;
+    (void)change_id;
+    (void)outcome;
+}
+
 /* ---- Setup --------------------------------------------------------------- */
 
 void node_fixture_create(struct node_fixture *node_fixture,
@@ -138,7 +146,8 @@ void node_fixture_create_observed(struct node_fixture *node_fixture,
         .transport = {node_fixture, send, configure},
         .machine = {.self = node_fixture,
                     .apply = apply,
-                    .read_answered = read_answered},
+                    .read_answered = read_answered,
+                    .change_ended = change_ended},
         .observer = *observer};
 
     *node_fixture = (struct node_fixture){.refused = NULL};
