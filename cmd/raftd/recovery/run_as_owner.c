@@ -11,8 +11,8 @@
 #include <unistd.h>
 
 /* Returns the user who runs the server, or 0 if the directory does not exist
- * yet. The file "lock" is the better sign, because a container's root may serve
- * from another user's directory. */
+ * yet. That is the owner of the file "lock", if it exists, because root in a
+ * container may serve from another user's directory. */
 static uid_t owner_of(const char *directory)
 {
     char lock[PATH_MAX];
@@ -43,7 +43,7 @@ bool run_as_owner_check(const char *directory)
 void run_as_owner_print_prefix(const char *directory, FILE *out)
 {
     const struct passwd *owner = getpwuid(owner_of(directory));
-    /* Under runuser or sudo, we may not signal our parent, which is root's. */
+    /* Under runuser or sudo, our parent belongs to root, so kill() fails. */
     const bool is_from_root = geteuid() == 0 || kill(getppid(), 0) != 0;
 
     if (is_from_root && owner != NULL && owner->pw_uid != 0) {
