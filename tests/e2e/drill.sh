@@ -10,6 +10,7 @@ link_programs
 [[ $work == /* ]] || work=$PWD/$work
 "$RAFTD" --new-secrets >"$work/secrets"
 use_secrets_file "$work/secrets"
+timing_flags=(--election-timeout 5000-6000 --heartbeat 100) # an election would fail a write
 start_cluster 3
 servers=${http[1]},${http[2]},${http[3]}
 members=$(get_json_field "$leader" /cluster raft)
