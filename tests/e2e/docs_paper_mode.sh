@@ -80,8 +80,6 @@ check_lost_election() {
         "$(sed 's/ [0-9][0-9]*/ N/g' "$CLUSTER_DIR/events")" "*$expected"
 }
 
-mkdir -m 700 "$CLUSTER_DIR"
-: >"$CLUSTER_DIR/events" # if it exists, the servers write the lines of `make cluster` to it
 for PAPER in 1 0; do
     conditions=(leader_is_replaced follower_has_timed_out follower_has_returned)
     cluster up
