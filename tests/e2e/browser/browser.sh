@@ -15,8 +15,9 @@
 [[ ${LAB:-} != paper ]] || export RAFTD_PAPER=1
 start_cluster 3 ${LAB:+--lab --heartbeat 200 --election-timeout 600}
 export WORK=$work HTTP="${http[*]}" PIDS="${pid[*]}"
-prepare_node 4 # a test may start a server of its own
-export RAFTD SPARE_ADDRESSES="${http[4]} ${raft[4]}"
+prepare_node 4 # a test may start servers of its own
+prepare_node 5
+export RAFTD SPARE_ADDRESSES="${http[4]} ${raft[4]}" OTHER_ADDRESSES="${http[5]} ${raft[5]}"
 export PYTHONPATH=${BASH_SOURCE%/*} PYTHONDONTWRITEBYTECODE=1
 (($#)) || set -- playground display slides without goals story core live
 # Keep Python's stderr, but hide the shell's notices about servers that a test

@@ -27,11 +27,15 @@ def members():
         return json.load(response)['members']
 
 
-def set_members(wanted):
+def curl(*arguments):
+    """Returns true if the request succeeds."""
+    return subprocess.call(['curl', '-fsL', '-o', os.devnull, *arguments]) == 0
+
+
+def set_members(wanted, server='node1'):
     """Changes the membership. The request is repeated, because an election can make it fail."""
     body = json.dumps({'members': wanted})
-    wait_for('the change', lambda: subprocess.call(
-        ['curl', '-fsL', '-o', os.devnull, '-XPUT', '-d', body, f'http://{HTTP["node1"]}/cluster']) == 0, 120)
+    wait_for('the change', lambda: curl('-XPUT', '-d', body, f'http://{HTTP[server]}/cluster'), 120)
 
 
 def remove_follower(test, open_page):
@@ -88,7 +92,7 @@ class Live(BrowserTest):
                                    '--secrets', secrets, f'{WORK}/alone'], stderr=subprocess.DEVNULL)
         self.addCleanup(server.wait)
         self.addCleanup(server.kill)
-        wait_for('the server', lambda: subprocess.call(['curl', '-fs', '-o', os.devnull, f'http://{http}/readyz']) == 0)
+        wait_for('the server', lambda: curl(f'http://{http}/readyz'))
         self.browser.open(f'http://ops:{token}@{http}/')
         shut_down, write, read = self.commands()
         self.assertNotIn(token, self.browser.run('return document.body.innerText'))
@@ -107,6 +111,7 @@ class Live(BrowserTest):
         self.assertIn(f'has removed {removed}.', self.browser.until("byId('live-removed').textContent"))
         listed = self.browser.run("return [...document.querySelectorAll('[data-member]')].map((row) => row.dataset.member)")
         self.assertEqual(set(listed), set(NAMES) - {removed})
+        self.wait_for_roles(**{name: 'unknown' for name in listed})  # one of them leads
 
     def test_members_that_the_browser_cannot_reach_are_not_blamed(self) -> None:
         """Every request fails, as when the server behind the only forwarded port dies."""
@@ -129,6 +134,7 @@ class Live(BrowserTest):
         next_leader = wait_for('the next leader', lambda: leader_at(first, leader))
         self.wait_for_roles(**{next_leader: 'leader'})
         self.wait_for_roles(**{leader: 'unreachable'})
+        self.browser.until("byId('live-why').textContent.includes(arguments[0])", f'{leader} is unreachable')
         self.assertEqual(self.requested_hosts(), {HTTP[first]})
         self.browser.until("document.querySelector('#live-commands').textContent.match(arguments[0])",
                            f'Restart {leader}.*CLUSTER_DIR.*make cluster-up')
