@@ -18,15 +18,28 @@ static bool is_transferring(const struct server *server)
                                       : status.leader_id == RAFT_NO_SERVER;
 }
 
+static bool reaches_a_member(const struct server *server)
+{
+    const struct raft_config *config = raft_node_config(server->node);
+
+    for (size_t slot = 0; slot < config->member_count; slot++) {
+        if (net_is_connected_to(server->net, config->members[slot].id)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Transfers leadership, so that the cluster need not wait for an election
- * timeout. Gives up after STOP_TRANSFER_MS. */
+ * timeout. Gives up after STOP_TRANSFER_MS, or at once if all others are down.
+ */
 static int transfer_leadership(struct server *server)
 {
     const uint64_t until = net_clock_ns() + STOP_TRANSFER_MS * NS_PER_MS;
     struct raft_status status;
 
     raft_node_status(server->node, &status);
-    if (status.role != RAFT_LEADER) {
+    if (status.role != RAFT_LEADER || !reaches_a_member(server)) {
         return 0;
     }
     successor_hand_over(server, 0, "transferring leadership before shutdown");
