@@ -212,6 +212,7 @@ TEST(request_has_unknown_outcome_if_it_times_out_after_being_dequeued)
 
     assert_int_equal(caller.result.outcome, REQUEST_UNKNOWN);
     t_u64_eq(number_of(taken), 1); /* the request is still allocated */
+    assert_false(request_is_awaited(taken));
     /* The abandoned request counts against the queue's limit until the event
      * loop completes it. This bounds the memory that such requests use. */
     start_write(&caller, request_queue, 2, 60000);
