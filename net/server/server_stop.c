@@ -31,8 +31,8 @@ static bool reaches_a_member(const struct server *server)
 }
 
 /* Transfers leadership, so that the cluster need not wait for an election
- * timeout. Gives up after STOP_TRANSFER_MS, or at once if all others are down.
- */
+ * timeout. Gives up after STOP_TRANSFER_MS, and does not try if no other member
+ * is connected. */
 static int transfer_leadership(struct server *server)
 {
     const uint64_t until = net_clock_ns() + STOP_TRANSFER_MS * NS_PER_MS;
