@@ -7,8 +7,8 @@
 #ifndef RAFTSIM_TERMINAL_TRACE_VIEW_H
 #define RAFTSIM_TERMINAL_TRACE_VIEW_H
 
+#include "cmd/raftsim/recording/timeline.h"
 #include "cmd/raftsim/replay/replay.h"
-#include "cmd/raftsim/terminal/timeline.h"
 
 /* In the UI, the traced servers are named S1, S2 and so on, in the order of
  * their trace directories. Cluster members without a trace come last. */

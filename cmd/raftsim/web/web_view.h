@@ -7,7 +7,7 @@
 
 #include <stdio.h>
 
-#include "cmd/raftsim/terminal/timeline.h"
+#include "cmd/raftsim/recording/timeline.h"
 
 /* A scenario and the position in it that the web UI shows. A zeroed struct has
  * no scenario. */

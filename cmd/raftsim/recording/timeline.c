@@ -3,7 +3,7 @@
  * timeline.c - moves forwards and backwards through a recorded scenario, and
  * provides the cluster's state at the current event.
  */
-#include "cmd/raftsim/terminal/timeline.h"
+#include "cmd/raftsim/recording/timeline.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -2,12 +2,12 @@
  *
  * event_elections.c - writes the lines of --events about elections. See
  * event_elections.h. */
-#include "cmd/raftd/event_elections.h"
+#include "cmd/raftd/narration/event_elections.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "cmd/raftd/event_line.h"
+#include "cmd/raftd/narration/event_line.h"
 #include "cmd/raftd/raftd.h"
 
 static bool has_rule(const struct raft_effects *out, enum raft_rule rule)

@@ -8,8 +8,8 @@
  * and count as part of the preceding event.
  *
  * A timeline is not thread-safe. */
-#ifndef RAFTSIM_TERMINAL_TIMELINE_H
-#define RAFTSIM_TERMINAL_TIMELINE_H
+#ifndef RAFTSIM_RECORDING_TIMELINE_H
+#define RAFTSIM_RECORDING_TIMELINE_H
 
 #include <stdio.h>
 

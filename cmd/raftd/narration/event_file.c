@@ -10,8 +10,8 @@
 #include <unistd.h>
 
 #include "cmd/common/command_text.h"
-#include "cmd/raftd/event_elections.h"
-#include "cmd/raftd/event_line.h"
+#include "cmd/raftd/narration/event_elections.h"
+#include "cmd/raftd/narration/event_line.h"
 #include "cmd/raftd/raftd.h"
 #include "raft/base/numbers.h"
 

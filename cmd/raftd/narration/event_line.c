@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT
  *
  * event_line.c - writes one line of --events. See event_line.h. */
-#include "cmd/raftd/event_line.h"
+#include "cmd/raftd/narration/event_line.h"
 
 #include <stdarg.h>
 #include <stdio.h>

@@ -15,8 +15,8 @@
 #ifndef RAFTD_EVENT_FILE_H
 #define RAFTD_EVENT_FILE_H
 
-#include "cmd/raftd/event_line.h"
 #include "cmd/raftd/log_repair.h"
+#include "cmd/raftd/narration/event_line.h"
 #include "raft/raft.h"
 
 struct raftd;
