@@ -162,7 +162,7 @@ size_t trace_decode_record(const uint8_t *bytes, size_t byte_count,
 
     if (frame_decode(bytes, byte_count, UINT32_MAX, scratch, &frame, &used) !=
             FRAME_OK ||
-        frame.type > RAFT_INSTALL_SNAPSHOT_RESULT) {
+        frame.type >= FRAME_HELLO) {
         return 0;
     }
     const uint32_t chunk_bytes = (uint32_t)(frame.route.sequence >> 32);
