@@ -59,7 +59,7 @@ bool word_to_link(const char *word, size_t server_count, server_set *from,
 
 /* Parses a list of at most PARSE_MAX_TERMS terms, such as "1,1,4"; the list may
  * be empty. A term may be followed by a colon and the entry's contents, as in
- * "1,1:x=47,4". */
+ * "1,1:x=47,4". On failure, terms->count is the number of terms parsed. */
 bool word_to_term_list(const char *word, struct term_list *terms);
 
 /* If `word` has the form "NAME=VALUE" with the given name, returns a pointer to
