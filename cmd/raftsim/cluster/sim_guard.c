@@ -17,14 +17,19 @@ static struct {
     char *violation;
     size_t violation_bytes;
     enum failure_class failure_class;
-    bool active;
+    /* Signal handlers use these too. */
+    const char *_Atomic abort_reason; /* NULL after a failed assertion */
+    _Atomic bool active;
+    _Atomic bool is_out_of_time;
 } guard;
 
-_Noreturn static void jump_back(enum failure_class failure_class)
+_Noreturn static void jump_back(enum failure_class failure_class,
+                                const char *abort_reason)
 {
-    guard.failure_class = failure_class;
-    core_on_panic(NULL);
     guard.active = false;
+    guard.is_out_of_time = false;
+    guard.failure_class = failure_class;
+    guard.abort_reason = abort_reason;
     longjmp(guard.return_point, 1);
 }
 
@@ -46,25 +51,27 @@ static void on_panic(const char *reason, const char *file, int line)
     snprintf(guard.violation, guard.violation_bytes, "core: %s (%s:%d)%s%s",
              reason, file, line, meaning == NULL ? "" : " is false: ",
              meaning == NULL ? "" : meaning);
-    jump_back(asserts_safety(reason) ? FAILURE_SAFETY : FAILURE_CRASH);
-}
-
-static void abort_work(enum failure_class failure_class, const char *reason)
-{
-    if (guard.active) {
-        snprintf(guard.violation, guard.violation_bytes, "core: %s", reason);
-        jump_back(failure_class);
-    }
+    jump_back(asserts_safety(reason) ? FAILURE_SAFETY : FAILURE_CRASH, NULL);
 }
 
 void sim_guard_abort(const char *reason)
 {
-    abort_work(FAILURE_CRASH, reason);
+    if (guard.active) {
+        jump_back(FAILURE_CRASH, reason);
+    }
 }
 
-void sim_guard_time_out(void)
+bool sim_guard_time_out(void)
 {
-    abort_work(FAILURE_TIMEOUT, "it never ends");
+    guard.is_out_of_time = guard.active;
+    return guard.is_out_of_time;
+}
+
+void sim_guard_stop_if_timed_out(void)
+{
+    if (guard.is_out_of_time && guard.active) {
+        jump_back(FAILURE_TIMEOUT, "it never ends");
+    }
 }
 
 enum failure_class sim_guard_failure_class(void)
@@ -80,10 +87,16 @@ bool sim_guard(void (*work)(void *argument), void *argument, char *violation,
     guard.violation = violation;
     guard.violation_bytes = violation_bytes;
     if (setjmp(guard.return_point) != 0) {
+        core_on_panic(NULL);
+        if (guard.abort_reason != NULL) {
+            snprintf(violation, violation_bytes, "core: %s",
+                     guard.abort_reason);
+        }
         return false;
     }
     core_on_panic(on_panic);
     work(argument);
+    sim_guard_stop_if_timed_out();
     core_on_panic(NULL);
     guard.active = false;
     return true;

@@ -21,13 +21,20 @@
 bool sim_guard(void (*work)(void *argument), void *argument, char *violation,
                size_t violation_bytes);
 
-/* Aborts the function that sim_guard() is running, as if an assertion had
- * failed with the message `reason`. Does nothing if no such function is
- * running. Meant for signal handlers. */
+/* The next three functions are async-signal-safe, and have no effect unless
+ * sim_guard() is running a function. */
+
+/* Aborts that function, as if an assertion had failed with the message
+ * `reason`, which must outlive it. */
 void sim_guard_abort(const char *reason);
 
-/* Like sim_guard_abort(), for a function that has used up its CPU time. */
-void sim_guard_time_out(void);
+/* Only records that the function has used up its CPU time, because it may be
+ * inside malloc(). Returns false if none is running. */
+bool sim_guard_time_out(void);
+
+/* Aborts the function if it has used up its time. A cluster calls this after
+ * each step, when no data is half updated. */
+void sim_guard_stop_if_timed_out(void);
 
 /* Returns the class of the latest failure that sim_guard() caught. */
 enum failure_class sim_guard_failure_class(void);

@@ -6,10 +6,15 @@
  */
 #include "tests/t.h"
 
+#include <signal.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/resource.h>
+#include <sys/wait.h>
+#include <unistd.h>
 
 #include "cmd/raftsim/cluster/sim_guard.h"
+#include "cmd/raftsim/program.h"
 #include "cmd/raftsim/scenario/player.h"
 #include "raft/base/check.h"
 
@@ -115,4 +120,90 @@ TEST(scenario_can_run_again_after_an_assertion_in_the_core_fails)
     player_destroy(player);
     assert_int_equal(player_play(scenario, &error), PLAYER_OK);
     scenario_free(scenario);
+}
+
+/* ---- At the limit of CPU time -------------------------------------------- */
+
+/* Runs `check` in a process with raftsim's signal handlers, and returns its
+ * wait status, which is 0 if `check` returns true. */
+static int status_of(bool (*check)(void))
+{
+    const pid_t child = fork();
+    int status = -1;
+
+    if (child == 0) {
+        setrlimit(RLIMIT_CORE, &(struct rlimit){0});
+        alarm(60); /* in case a loop is never left */
+        raftsim_catch_crashes();
+        _exit(check() ? 0 : 1);
+    }
+    assert_int_equal(waitpid(child, &status, 0), child);
+    return status;
+}
+
+static void reach_limit_in_step(void *self, const struct sim_event *event)
+{
+    int *finished_steps = self;
+
+    if (event->what == SIM_STEPPED) {
+        raise(SIGXCPU);
+        ++*finished_steps;
+    }
+}
+
+static bool scenario_times_out_after_one_step(void)
+{
+    struct scenario_error error = {""};
+    struct player *player =
+        player_create(scenario_parse("x.raft", "servers 3\nelect S1", &error));
+    int finished_steps = 0;
+
+    player_set_listener(
+        player, &(struct player_listener){.self = &finished_steps,
+                                          .on_event = reach_limit_in_step});
+    while (!player_is_done(player)) {
+        (void)player_step(player, &error);
+    }
+    return finished_steps == 1 && sim_guard_failure_class() == FAILURE_TIMEOUT;
+}
+
+TEST(run_at_the_cpu_limit_finishes_its_step_and_then_times_out)
+{
+    assert_int_equal(status_of(scenario_times_out_after_one_step), 0);
+}
+
+static void loop_past_the_limit(void *argument)
+{
+    (void)argument;
+    raise(SIGXCPU);
+    for (volatile bool is_endless = true; is_endless;) {
+    }
+}
+
+static bool endless_loop_times_out(void)
+{
+    char violation[64];
+
+    return !sim_guard(loop_past_the_limit, NULL, violation,
+                      sizeof(violation)) &&
+           sim_guard_failure_class() == FAILURE_TIMEOUT &&
+           strcmp(violation, "core: it never ends") == 0;
+}
+
+TEST(step_that_never_ends_times_out)
+{
+    assert_int_equal(status_of(endless_loop_times_out), 0);
+}
+
+static bool crash_after_endless_loop(void)
+{
+    return endless_loop_times_out() && raise(SIGABRT) == 0;
+}
+
+TEST(crash_while_freeing_a_run_that_timed_out_is_still_a_timeout)
+{
+    const int status = status_of(crash_after_endless_loop);
+
+    assert_true(WIFSIGNALED(status));
+    assert_int_equal(WTERMSIG(status), SIGXCPU);
 }
