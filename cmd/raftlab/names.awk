@@ -20,9 +20,9 @@ function name_of_test(line)
 # tests/core/ share one program.
 function program_of(file)
 {
-    if (file ~ /^tests\/core\//) {
+    if (file ~ /\.txt$/) {
         return "core/test_core_scripts"
     }
-    gsub(/^tests\/unit\/|\.c$/, "", file)
+    gsub(/^tests\/(unit\/)?|\.c$/, "", file)
     return file
 }
