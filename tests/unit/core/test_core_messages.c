@@ -16,7 +16,7 @@ static void then_is_dropped(struct test_server *s, const struct raft_message *m)
     size_t after_bytes = 0;
     uint8_t *before = image_of(s->raft, &before_bytes);
 
-    when_message(s, m);
+    when_raw_message(s, m);
     uint8_t *after = image_of(s->raft, &after_bytes);
     assert_int_equal(s->error, RAFT_EINVALID);
     t_u64_eq(s->effects.message_count, 0);
@@ -30,7 +30,7 @@ static void then_is_dropped(struct test_server *s, const struct raft_message *m)
 static void then_is_accepted(struct test_server *s,
                              const struct raft_message *m)
 {
-    when_message(s, m);
+    when_raw_message(s, m);
     assert_int_equal(s->error, RAFT_OK);
 }
 
@@ -42,7 +42,7 @@ SERVER_TEST(message_with_a_wrong_sender_or_recipient_is_dropped, s)
         .to = 1,
         .term = 6,
         .request_vote = {.candidate_id = 2, .asked_term = 6}};
-    struct raft_message bad[] = {good, good, good, good};
+    struct raft_message bad[] = {good, good, good, good, good, good};
 
     given(s, &(struct given){.current_term = 5});
     bad[0].to = 3;                /* addressed to another server */
@@ -51,6 +51,8 @@ SERVER_TEST(message_with_a_wrong_sender_or_recipient_is_dropped, s)
     bad[2].from = 1; /* sent by the receiver itself */
     bad[2].request_vote.candidate_id = 1;
     bad[3].request_vote.candidate_id = 3;
+    bad[4].to = RAFT_NO_SERVER;
+    bad[5].request_vote.candidate_id = RAFT_NO_SERVER;
     for (size_t i = 0; i < T_COUNT(bad); i++) {
         then_is_dropped(s, &bad[i]);
     }
@@ -187,16 +189,16 @@ SERVER_TEST(leader_ignores_a_reply_to_a_heartbeat_that_it_has_not_sent_yet, s)
                  .role = RAFT_LEADER, .current_term = 5, .options = &options});
     when_all_persisted(s);
     m.append_entries_result.read_round = s->raft->read_round + 1;
-    when_message(s, &m);
+    when_raw_message(s, &m);
     t_u64_eq(s->raft->match_index[1], 0);
     m.append_entries_result.read_round = 0;
     m.append_entries_result.sent_tick = s->raft->now + 1;
-    when_message(s, &m);
+    when_raw_message(s, &m);
     t_u64_eq(s->raft->match_index[1], 0);
     t_u64_eq(s->raft->peer[1].promise_end, 0);
 
     m.append_entries_result.sent_tick = s->raft->now;
-    when_message(s, &m);
+    when_raw_message(s, &m);
     t_u64_eq(s->raft->match_index[1], 1);
 }
 
@@ -218,11 +220,34 @@ static struct raft_message valid_chunk(void)
                                                       .checksum = 1}};
 }
 
+SERVER_TEST(when_message_fills_in_the_fields_that_are_zero_and_no_others, s)
+{
+    struct raft_message messages[] = {
+        {.type = RAFT_REQUEST_VOTE, .from = 2, .term = 5},
+        {.type = RAFT_REQUEST_VOTE_RESULT,
+         .from = 2,
+         .term = 5,
+         .request_vote_result = {.vote_granted = true}},
+        {.type = RAFT_APPEND_ENTRIES, .from = 2, .term = 5},
+        valid_chunk()};
+
+    messages[3].install_snapshot.leader_id = RAFT_NO_SERVER;
+    given(s, &(struct given){.current_term = 5});
+    for (size_t i = 0; i < T_COUNT(messages); i++) {
+        then_is_dropped(s, &messages[i]);
+        when_message(s, &messages[i]);
+        then_step_returned(s, RAFT_OK);
+        messages[i].to = 3;
+        when_message(s, &messages[i]);
+        then_step_returned(s, RAFT_EINVALID);
+    }
+}
+
 static void then_result_is(struct test_server *s, enum raft_error error,
                            const struct raft_message *m)
 {
     given(s, &(struct given){.current_term = 4, .log_terms = "1"});
-    when_message(s, m);
+    when_raw_message(s, m);
     assert_int_equal(s->error, error);
     if (error != RAFT_OK) {
         /* The message's term is not adopted. */
