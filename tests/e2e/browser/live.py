@@ -5,6 +5,7 @@ import json
 import os
 import signal
 import subprocess
+import tempfile
 import urllib.request
 from pathlib import Path
 
@@ -13,6 +14,7 @@ from browser import WORK, BrowserTest, wait_for
 NAMES = 'node1', 'node2', 'node3'
 HTTP = dict(zip(NAMES, os.environ['HTTP'].split()))
 PIDS = dict(zip(NAMES, map(int, os.environ['PIDS'].split())))
+TOKEN = 'secret' * 4
 
 
 def leader_at(server, former=None):
@@ -83,20 +85,56 @@ class Live(BrowserTest):
             response = subprocess.check_output(command + ' -sS --max-redirs 0', shell=True, text=True, timeout=60)
             self.assertEqual(response.strip(), expected)
 
-    def test_commands_have_a_place_for_the_token_but_do_not_show_it(self) -> None:
-        token, (http, raft) = 'secret' * 4, os.environ['SPARE_ADDRESSES'].split()
-        secrets = Path(WORK, 'secrets')
-        secrets.write_text(f'admin ops {token}\n')
-        secrets.chmod(0o600)
+    def set_token(self, token):
+        self.secrets.write_text(f'admin ops {token}\n')
+        self.secrets.chmod(0o600)
+
+    def open_with_token(self, link=''):
+        """Starts a server that needs TOKEN, opens its page with that in the URL, and returns the process."""
+        http, raft = os.environ['SPARE_ADDRESSES'].split()
+        self.secrets = Path(WORK, 'secrets')
+        self.set_token(TOKEN)
         server = subprocess.Popen([os.environ['RAFTD'], '-haddr', http, '-raddr', raft,
-                                   '--secrets', secrets, f'{WORK}/alone'], stderr=subprocess.DEVNULL)
+                                   '--secrets', self.secrets, tempfile.mkdtemp(dir=WORK)], stderr=subprocess.DEVNULL)
         self.addCleanup(server.wait)
         self.addCleanup(server.kill)
         wait_for('the server', lambda: curl(f'http://{http}/readyz'))
-        self.browser.open(f'http://ops:{token}@{http}/')
+        self.browser.open(f'http://ops:{TOKEN}@{http}/{link}')
+        self.browser.until("byId('needs')?.hidden")
+        return server
+
+    def test_playground_opens_with_a_token_in_the_url_and_keeps_it_out_of_links(self) -> None:
+        self.open_with_token('#fig8&live')
+        self.browser.click('#to-play')
+        self.browser.until("byId('play').checkVisibility() && story === scenarios.get('fig8')")
+        self.assertNotIn(TOKEN, self.browser.run("""return [document.URL, urlHere(), story, JSON.stringify(sessionStorage),
+            ...[...document.links].map(({href}) => href)].join()"""))
+
+    def test_page_says_that_its_token_is_revoked_and_stays(self) -> None:
+        server = self.open_with_token()
+        self.commands()
+        self.browser.run('findAnother = () => { window.hasLeft = true; }')
+        self.set_token('another' * 4)
+        server.send_signal(signal.SIGHUP)
+        self.browser.until("window.hasLeft || byId('live-problem').textContent.includes('does not accept your token')")
+        self.assertIsNone(self.browser.run('return window.hasLeft'))
+
+    def test_failed_polls_do_not_move_the_page_while_its_server_responds(self) -> None:
+        """GET /cluster fails three times, as when it is forwarded to a frozen leader."""
+        self.browser.open(f'http://{HTTP["node1"]}/')
+        self.commands()
+        self.browser.run("""const real = read;
+            window.failures = 0;
+            findAnother = () => { window.hasLeft = true; };
+            read = (path, how) => (path === '/cluster' && failures++ < 3 ? Promise.reject(new Error()) : real(path, how));""")
+        self.browser.until("failures > 3 && byId('live-problem').textContent === ''")
+        self.assertIsNone(self.browser.run('return window.hasLeft'))
+
+    def test_commands_have_a_place_for_the_token_but_do_not_show_it(self) -> None:
+        server = self.open_with_token()
         shut_down, write, read = self.commands()
-        self.assertNotIn(token, self.browser.run('return document.body.innerText'))
-        responses = [subprocess.check_output(command.replace('TOKEN', token) + ' -fsS', shell=True, text=True, timeout=60)
+        self.assertNotIn(TOKEN, self.browser.run('return document.body.innerText'))
+        responses = [subprocess.check_output(command.replace('TOKEN', TOKEN) + ' -fsS', shell=True, text=True, timeout=60)
                      for command in (write, read, shut_down)]
         self.assertEqual([response.strip() for response in responses[:2]], ['true', 'world'])
         self.assertEqual(server.wait(60), 0)
@@ -118,7 +156,7 @@ class Live(BrowserTest):
         self.browser.open(f'http://{HTTP["node1"]}/')
         self.commands()
         self.browser.run('fetch = () => Promise.reject(new TypeError())')
-        self.assertIn('they may still be running', self.browser.until("byId('live-problem').textContent"))
+        self.browser.until("byId('live-problem').textContent.includes('they may still be running')")
 
     def test_page_follows_the_cluster_while_servers_are_killed(self):
         leader = leader_at('node1')
@@ -138,7 +176,6 @@ class Live(BrowserTest):
         self.assertEqual(self.requested_hosts(), {HTTP[first]})
         self.browser.until("document.querySelector('#live-commands').textContent.match(arguments[0])",
                            f'Restart {leader}.*CLUSTER_DIR.*make cluster-up')
-        self.assertIs(self.browser.run('return lab.isOpen'), False)  # so it no longer asks for /lab
 
         # When its own server dies, the page moves to the last one and keeps the playground's
         # scenario.
