@@ -62,6 +62,25 @@ function redraw(id, data, draw) {
   (others.find((other) => other.dataset[kind] === value) || others[0])?.focus();
 }
 
+// The text of a `.fitted` element changes often, and must not push the controls below it around. So
+// its font shrinks until it fits the element's min-height. Only if that would make it too small to
+// read does the element grow.
+const SMALLEST_FONT_PX = 14;
+
+function fitText(box) {
+  box.style.fontSize = '';
+  const style = getComputedStyle(box), room = Math.ceil(parseFloat(style.minHeight));
+  while (box.offsetHeight > room && parseFloat(style.fontSize) > SMALLEST_FONT_PX) {
+    box.style.fontSize = `${Math.max(SMALLEST_FONT_PX, 0.92 * parseFloat(style.fontSize))}px`;
+  }
+}
+
+for (const box of document.querySelectorAll('.fitted')) {
+  new MutationObserver(() => fitText(box)).observe(box, {childList: true, subtree: true});
+  // A ResizeObserver's callback must not resize the element, so wait for the next frame.
+  new ResizeObserver(() => requestAnimationFrame(() => fitText(box))).observe(box);
+}
+
 // Draws a bar that shows, in colour, which terms had a leader over time, as in Figure 5 of the Raft
 // paper. moments[t] lists the terms that had a leader at time t.
 function drawTerms(id, moments) {
