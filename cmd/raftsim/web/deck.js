@@ -1,5 +1,5 @@
 /* deck.js - turns scenarios into slides, one for each caption. A chapter has one run. A lesson
- * has two, with and without its rule. "A scenario or a lesson" in docs/add-a-feature.md describes
+ * has two, with and without its rule. "Write a lesson" in docs/scenarios.md describes
  * how they are written. */
 
 // The chapters in reading order, by the name in their links. `parts` are their scenarios.
