@@ -21,7 +21,8 @@ asan: ## run the tests under AddressSanitizer and UndefinedBehaviorSanitizer
 
 # ThreadSanitizer skips the single-threaded tests, which cannot have data races. Remove
 # a test from this list if it begins to start threads.
-SINGLE_THREADED = tests/e2e/trial_harness.sh %_crash $(addprefix $(B)/tsan/tests/,\
+SINGLE_THREADED = tests/e2e/trial_harness.sh %_crash $(B)/tsan/core-tests/% \
+	$(addprefix $(B)/tsan/tests/,\
 	core/% figure2/% paper/% raftsim/% https/test_certificates https/test_certificate_checks \
 	http/test_http_json server/test_server_send_window \
 	net/test_net_frame% net/test_net_queues raftd/test_raftd_force_new_cluster% \
