@@ -110,10 +110,38 @@ class Live(BrowserTest):
         self.assertNotIn(TOKEN, self.browser.run("""return [document.URL, urlHere(), story, JSON.stringify(sessionStorage),
             ...[...document.links].map(({href}) => href)].join()"""))
 
+    def watch_for_leaving(self, *credentials: str) -> None:
+        """Makes the page set `hasLeft` instead of moving to another server. Requests with these
+        credentials modes no longer time out, so a slow machine does not look like a dead server."""
+        self.browser.run("""const real = fetch;
+            findAnother = () => {}; // a request in flight can still time out
+            fetch = (url, options) => {
+                findAnother = () => { window.hasLeft = true; };
+                return real(url, [...arguments].includes(options.credentials) ? {...options, signal: null} : options);
+            };""", *credentials)
+
+    def test_one_failed_request_does_not_count_as_a_revoked_token(self) -> None:
+        self.open_with_token()
+        self.assertEqual(self.browser.run("""return (async () => {
+            const lockedOut = [];
+            ask = findAnother = () => {};
+            for (const error of [new TypeError(), new DOMException('', 'AbortError')]) {
+                const errors = [error];
+                read = async (path, credentials) => {
+                    if (credentials === 'omit') throw new Error('', {cause: 401});
+                    if (credentials && errors.length > 0) throw errors.pop();
+                    return {};
+                };
+                await checkHost();
+                lockedOut.push(live.isLockedOut);
+            }
+            return lockedOut;
+        })()"""), [False, False])
+
     def test_page_says_that_its_token_is_revoked_and_stays(self) -> None:
         server = self.open_with_token()
         self.commands()
-        self.browser.run('findAnother = () => { window.hasLeft = true; }')
+        self.watch_for_leaving('omit')
         self.set_token('another' * 4)
         server.send_signal(signal.SIGHUP)
         self.browser.until("window.hasLeft || byId('live-problem').textContent.includes('does not accept your token')")
@@ -123,9 +151,9 @@ class Live(BrowserTest):
         """GET /cluster fails three times, as when it is forwarded to a frozen leader."""
         self.browser.open(f'http://{HTTP["node1"]}/')
         self.commands()
+        self.watch_for_leaving('omit', 'same-origin')
         self.browser.run("""const real = read;
             window.failures = 0;
-            findAnother = () => { window.hasLeft = true; };
             read = (path, how) => (path === '/cluster' && failures++ < 3 ? Promise.reject(new Error()) : real(path, how));""")
         self.browser.until("failures > 3 && byId('live-problem').textContent === ''")
         self.assertIsNone(self.browser.run('return window.hasLeft'))
