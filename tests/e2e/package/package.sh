@@ -176,7 +176,7 @@ upgrade() { # an upgrade must leave node1.conf unchanged
     eventually is_healthy
 }
 upgrade
-back=$(sed -n 's/^    apt-get \(.*\) \/tmp\/raftd_OLD.*/\1/p' docs/operations.md)
+back=$(sed -n 's/^    apt-get \(.*\) \/tmp\/raftd_OLD.*/\1/p' docs/upgrading.md)
 # shellcheck disable=SC2086 # the variable must be split into words
 apt $back "/$made.deb"
 inside sed -i '1i # edited' /etc/raftd/node1.conf
