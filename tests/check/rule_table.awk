@@ -15,6 +15,8 @@ FILENAME ~ /\.output$/ {
         verdict[program, $NF] = "failed"
     } else if (/\[ +OK \] /) {
         verdict[program, $NF] = "passed"
+    } else if (/\[  SKIPPED \] /) {
+        delete verdict[program, $NF]
     }
     next
 }

@@ -7,5 +7,5 @@ set -eu
 
 [ -e "$1/test_core_scripts.output" ] || exit 0 # the run was not about the rules
 LC_ALL=C awk -f cmd/raftlab/rules.awk -f cmd/raftlab/names.awk -f tests/check/rule_summary.awk \
-    -f tests/check/rule_table.awk raft/rules.h "$1"/test_*.output \
-    tests/core/*.txt tests/core/test_*.c tests/unit/*/test_*.c
+    -f tests/check/rule_table.awk raft/rules.h "$1"/*.output \
+    tests/core/*.txt tests/core/*.c tests/unit/*/test_*.c
