@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT
  *
  * core_script.h - the interpreter for the text tests in tests/core/, whose
- * language tests/core/README.md describes.
+ * language tests/core/text-tests.md describes.
  */
 #ifndef CORE_CORE_SCRIPT_H
 #define CORE_CORE_SCRIPT_H

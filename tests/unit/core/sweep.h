@@ -12,7 +12,7 @@
  * functions with "any" in their names make their choices in this way.
  *
  * The first case that fails ends the test, and is printed as a text test
- * (tests/core/README.md). The server under test is S1. It has the options
+ * (tests/core/text-tests.md). The server under test is S1. It has the options
  * raft_options_paper, which turn off extensions such as PreVote.
  */
 #ifndef TESTS_UNIT_CORE_SWEEP_H

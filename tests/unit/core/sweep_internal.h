@@ -5,7 +5,7 @@
 #ifndef TESTS_UNIT_CORE_SWEEP_INTERNAL_H
 #define TESTS_UNIT_CORE_SWEEP_INTERNAL_H
 
-#include "tests/unit/core/core_snapshot.h"
+#include "tests/unit/core/core_harness.h"
 #include "tests/unit/core/sweep.h"
 
 enum { MAX_INPUTS = 32, CHUNK_BYTES = TEST_FILE_BYTES / 2 };

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "tests/unit/core/core_snapshot.h"
+#include "tests/unit/core/core_harness.h"
 #include "tests/unit/core/mock_allocator.h"
 
 /* Call this after setting failing_allocation. Returns true if that allocation
