@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: MIT
 #
 # script_lint.sh - checks JavaScript with ESLint's recommended rules, and Python with
-# pyflakes. It leaves out the files in script_lint_exempt.txt.
+# pyflakes. It leaves out the files in script_lint_exempt.txt. mypy checks the types of the
+# Python outside tests/.
 set -eu
 cd "$(dirname "$0")/../.."
 export NODE_PATH=/usr/share/nodejs # where Debian's ESLint keeps its modules
@@ -32,10 +33,17 @@ lint_web_script() { # file
         END { exit found }' "$work/findings"
 }
 
-# Both linters are silent about a clean file, so first make sure that they can find a fault.
+# gdb's and lldb's modules exist only inside those programs.
+run_mypy() { mypy --disallow-untyped-defs --ignore-missing-imports --cache-dir="$work/mypy" "$@"; }
+
+# The linters are silent about a clean file, so first make sure that they can find a fault.
 if ! echo missing | run_eslint sample.js node | grep -q no-undef ||
     ! echo missing | pyflakes3 | grep -q 'undefined name'; then
     echo "script-lint: ESLint or pyflakes does not report even an undefined name" >&2
+    exit 1
+fi
+if ! run_mypy -c missing | grep -q 'is not defined'; then
+    echo "script-lint: mypy does not report even an undefined name" >&2
     exit 1
 fi
 
@@ -51,4 +59,5 @@ while read -r file; do
     esac || failed=$((failed + 1))
 done <"$work/files"
 echo "script-lint: $failed of $(wc -l <"$work/files") files have findings"
-[ "$failed" -eq 0 ]
+# shellcheck disable=SC2046 # the file names contain no spaces
+run_mypy $(grep '\.py$' "$work/found" | grep -v '^tests/') && [ "$failed" -eq 0 ]

@@ -58,6 +58,10 @@ expect_failure 'does not report' sh tests/check/script_lint.sh
 stub eslint 'echo no-undef'
 stub pyflakes3
 expect_failure 'does not report' sh tests/check/script_lint.sh
+stub eslint 'echo no-undef'
+stub pyflakes3 'echo undefined name'
+stub mypy
+expect_failure 'mypy does not report' sh tests/check/script_lint.sh
 
 stub grep
 expect_failure 'do not see any #include' sh tests/check/layers.sh
