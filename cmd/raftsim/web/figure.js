@@ -109,13 +109,14 @@ function drawRule(rule) {
 // Opens a dialog with the functions that implement the rule, highlighting the relevant statement.
 function showRule(rule) {
   byId('rule').replaceChildren(
-    element('h2', {}, rule.tag), element('p', {}, rule.says),
+    element('div', {class: 'heading-row'}, element('h2', {}, rule.tag), element('button', {click: () => byId('rule').close()}, 'Close')),
+    element('p', {}, rule.says),
     element('p', {class: 'toolbar'}, ...scenarioButton(rule, `▶ ${titleOf(rule.story)}`),
-      ...(rule.lab ? [element('span', {}, 'Implement it yourself: ', element('code', {}, `make lab N=${rule.lab}`))] : []),
-      element('button', {autofocus: '', click: () => byId('rule').close()}, 'Close')),
+      ...(rule.lab ? [element('span', {}, 'Implement it yourself: ', element('code', {}, `make lab N=${rule.lab}`))] : [])),
     ...rule.sites.flatMap(({path, line, parts}) => [element('h3', {}, `${path}:${line}`),
       element('pre', {}, ...parts.map((part, i) => (i % 2 ? element('mark', {}, part) : part)))]));
-  byId('rule').showModal();
+  byId('rule').showModal(); // gives the focus to Close, the first button
+  byId('rule').scrollTop = 0;
   byId('rule').querySelector('mark')?.scrollIntoView({block: 'nearest'});
 }
 

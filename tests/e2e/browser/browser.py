@@ -31,7 +31,7 @@ ELEMENT = 'element-6066-11e4-a52e-4f735466cecf'  # WebDriver's key for an elemen
 KEYS = {'Enter': '\ue007', 'Shift': '\ue008', 'Left': '\ue012',
         'Right': '\ue014', 'Tab': '\ue004', 'Delete': '\ue017',
         'Escape': '\ue00c', 'End': '\ue010', 'Home': '\ue011'}
-LAPTOP, PHONE = (1366, 680), (390, 664)  # what a browser's toolbars leave of the screen
+LAPTOP, PHONE, SIDEWAYS = (1366, 680), (390, 664), (844, 340)  # what a browser's toolbars leave of the screen
 WORK = os.environ['WORK']  # a temporary directory, which browser.sh removes
 
 
