@@ -80,7 +80,7 @@ class Live(BrowserTest):
         self.browser.open(f'http://{HTTP[follower]}/')
         self.wait_for_roles(**{leader: 'leader'})
         *_, write, read = self.commands()
-        for command, expected in (write, 'true'), (read, 'world'):
+        for command, expected in (write, 'true'), (read, '1'):
             self.assertIn(HTTP[follower], command)
             response = subprocess.check_output(command + ' -sS --max-redirs 0', shell=True, text=True, timeout=60)
             self.assertEqual(response.strip(), expected)
@@ -164,7 +164,7 @@ class Live(BrowserTest):
         self.assertNotIn(TOKEN, self.browser.run('return document.body.innerText'))
         responses = [subprocess.check_output(command.replace('TOKEN', TOKEN) + ' -fsS', shell=True, text=True, timeout=60)
                      for command in (write, read, shut_down)]
-        self.assertEqual([response.strip() for response in responses[:2]], ['true', 'world'])
+        self.assertEqual([response.strip() for response in responses[:2]], ['true', '1'])
         self.assertEqual(server.wait(60), 0)
 
     def test_commands_name_no_process_of_another_cluster(self) -> None:
