@@ -179,6 +179,17 @@ class Live(BrowserTest):
         self.assertEqual(set(listed), set(NAMES) - {removed})
         self.wait_for_roles(**{name: 'unknown' for name in listed})  # one of them leads
 
+    def test_member_that_has_not_replied_to_the_leader_is_not_shown_as_its_follower(self) -> None:
+        """The response is made up. It is that of a new leader whose predecessor hangs, but is still connected."""
+        self.browser.open(f'http://{HTTP["node1"]}/')
+        self.commands()
+        self.assertEqual(self.browser.run("""
+            live.cluster = {term: '7', leader: 'b', members: [['a', 'follower', '0'], ['b', 'leader', '9'], ['c', 'follower', '9'], ['d', 'learner', '0']]
+                .map(([id, role, match]) => ({id, name: id, role, match, up: true}))};
+            renderLive('');
+            return [...document.querySelectorAll('[data-member]')].map(({cells}) => `${cells[1].textContent} ${cells[2].textContent}`)"""),
+                         ['unknown –', 'leader 7', 'follower 7', 'learner 7'])
+
     def test_members_that_the_browser_cannot_reach_are_not_blamed(self) -> None:
         """Every request fails, as when the server behind the only forwarded port dies."""
         self.browser.open(f'http://{HTTP["node1"]}/')
