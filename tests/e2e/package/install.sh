@@ -115,6 +115,7 @@ deps() { # package manager, its expected arguments, arguments of `deps.sh instal
 }
 options='-q -y --no-install-recommends -o Dpkg::Use-Pty=0 -o Dpkg::Options::=--force-confold'
 options="$options -o DPkg::Tools::Options::/usr/sbin/dpkg-preconfigure::InfoFD=3"
+options="$options -o DPkg::Lock::Timeout=60"
 deps apt-get "install $options libc6-dev libcivetweb-dev libcjson-dev libssl-dev"
 deps dnf 'install -q -y glibc-devel civetweb-devel cjson-devel openssl-devel'
 deps apk 'add -q -U musl-dev civetweb-dev cjson-dev openssl-dev'
