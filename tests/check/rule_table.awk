@@ -6,6 +6,9 @@ BEGIN { MAX_FAILURES = 10 }
 FNR == 1 {
     program = program_of(FILENAME)
     gsub(/.*\/|\.output$/, "", program)
+    if (FILENAME ~ /^tests\/core\/.*\.c$/) { # as run_tests.sh names it
+        program = "core." program
+    }
 }
 
 # A test counts as failed until its OK line appears, because a crash prints no verdict.
