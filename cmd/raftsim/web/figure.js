@@ -129,7 +129,7 @@ function playRule({place, isTaken, story, nth}) {
     look(view.position + 1);
     left -= view.rules.some((rule) => rule.place === place && Boolean(rule.taken) === isTaken);
   }
+  byId('reasons').open = true; // first, because a closed list is not drawn
   render();
-  byId('reasons').open = true;
   byId('why').querySelector(`[data-rule="${place}"]`)?.focus();
 }

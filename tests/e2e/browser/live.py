@@ -179,6 +179,40 @@ class Live(BrowserTest):
         self.assertEqual(set(listed), set(NAMES) - {removed})
         self.wait_for_roles(**{name: 'unknown' for name in listed})  # one of them leads
 
+    def stopped_by_commands(self) -> list[str]:
+        """Returns the addresses of the servers that the page suggests stopping."""
+        return [command.split('/')[2] for command in self.commands() if command.endswith('/kill')]
+
+    def test_page_suggests_stopping_another_server_only_once_it_is_chosen(self) -> None:
+        removed = remove_follower(self, lambda name: self.browser.open(f'http://{HTTP[name]}/'))
+        self.browser.until("byId('live-removed').textContent")
+        self.assertEqual(self.stopped_by_commands(), [HTTP[removed]])
+        self.browser.click('#live-ring [data-server=node1]')
+        self.assertEqual(self.stopped_by_commands(), [HTTP['node1']])
+
+    def test_page_behind_a_forwarded_port_suggests_stopping_no_server(self) -> None:
+        """The response is made up, so that no member has the page's address."""
+        self.browser.open(f'http://{HTTP["node1"]}/')
+        self.commands()
+        commands = self.browser.run("""
+            live.cluster.members.forEach((member, i) => { member.http = `10.0.0.${i + 1}:8081`; });
+            renderLive('');
+            return byId('live-commands').textContent""")
+        self.assertIn('/v1/kv/hi', commands)
+        self.assertNotIn('/kill', commands)
+
+    def test_page_blames_no_server_while_its_own_waits_for_the_leader(self) -> None:
+        """GET /cluster keeps failing, as when it is forwarded to a frozen leader."""
+        self.browser.open(f'http://{HTTP["node1"]}/')
+        self.commands()
+        self.watch_for_leaving('omit', 'same-origin')
+        self.browser.run("""const real = read;
+            read = (path, how) => (path === '/cluster' ? Promise.reject(new Error()) : real(path, how));""")
+        problem = self.browser.until("byId('live-problem').textContent")
+        self.assertIn('has not arrived', problem)
+        for server in *NAMES, *HTTP.values():
+            self.assertNotIn(server, problem)
+
     def test_member_that_has_not_replied_to_the_leader_is_not_shown_as_its_follower(self) -> None:
         """The response is made up. It is that of a new leader whose predecessor hangs, but is still connected."""
         self.browser.open(f'http://{HTTP["node1"]}/')
