@@ -64,7 +64,7 @@ spec:
           labelSelector: {matchLabels: {app: raftd}}
       containers:
         - name: raftd
-          image: registry.example/raftd:0.19.0
+          image: registry.example/raftd:0.19.1
           securityContext:
             allowPrivilegeEscalation: false
             capabilities: {drop: [ALL]}
