@@ -183,14 +183,14 @@ class Live(BrowserTest):
         """Returns the addresses of the servers that the page suggests stopping."""
         return [command.split('/')[2] for command in self.commands() if command.endswith('/kill')]
 
-    def test_page_suggests_stopping_another_server_only_once_it_is_chosen(self) -> None:
+    def test_commands_stop_another_server_only_once_it_is_chosen(self) -> None:
         removed = remove_follower(self, lambda name: self.browser.open(f'http://{HTTP[name]}/'))
         self.browser.until("byId('live-removed').textContent")
         self.assertEqual(self.stopped_by_commands(), [HTTP[removed]])
         self.browser.click('#live-ring [data-server=node1]')
         self.assertEqual(self.stopped_by_commands(), [HTTP['node1']])
 
-    def test_page_behind_a_forwarded_port_suggests_stopping_no_server(self) -> None:
+    def test_commands_stop_no_server_behind_a_forwarded_port(self) -> None:
         """The response is made up, so that no member has the page's address."""
         self.browser.open(f'http://{HTTP["node1"]}/')
         self.commands()
@@ -201,7 +201,7 @@ class Live(BrowserTest):
         self.assertIn('/v1/kv/hi', commands)
         self.assertNotIn('/kill', commands)
 
-    def test_page_blames_no_server_while_its_own_waits_for_the_leader(self) -> None:
+    def test_failed_polls_blame_no_server(self) -> None:
         """GET /cluster keeps failing, as when it is forwarded to a frozen leader."""
         self.browser.open(f'http://{HTTP["node1"]}/')
         self.commands()
