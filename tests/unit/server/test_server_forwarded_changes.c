@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT
  *
  * test_server_forwarded_changes.c - tests which outcome a follower reports for
- * a forwarded membership change that fails.
+ * a forwarded membership change that fails, and that only it resends one.
  */
 #include "tests/unit/server/forwarding_fixture.h"
 
@@ -72,5 +72,26 @@ FORWARDING_TEST(failure_after_the_follower_is_elected_gives_an_unknown_outcome)
     add_a_server();
     poll_in_term(1, LEADER);
     poll_in_term(2, FOLLOWER);
+    expect_outcome(REQUEST_UNKNOWN);
+}
+
+/* A second copy could run after a later change, and undo it. */
+FORWARDING_TEST(
+    deposed_leader_does_not_pass_on_a_change_that_a_follower_resends)
+{
+    add_a_server();
+    poll_in_term(1, LEADER);
+    world.leader_role = RAFT_LEADER;
+    handle_change(&leader, FOLLOWER, world.message, world.message_bytes);
+    struct request *copy = request_queue_take_all(leader.request_queue);
+
+    world.leader_role = RAFT_FOLLOWER;
+    assert_false(forwarded_changes_submit(&leader, copy));
+    request_complete(copy,
+                     &(struct request_result){.outcome = REQUEST_NOT_LEADER});
+    handle_reply_to_change(&follower, world.message, world.message_bytes);
+    poll_in_term(2, NEXT_LEADER);
+    t_u64_eq(world.to, NEXT_LEADER);
+    leader_cannot_reach_the_server();
     expect_outcome(REQUEST_UNKNOWN);
 }
