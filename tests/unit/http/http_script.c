@@ -36,7 +36,8 @@ static unsigned index_of(const char *name, const char *const names[],
 
 void script_set_result(struct http_fixture *f, char *text)
 {
-    static const char *const types[] = {[REQUEST_CHANGE_MEMBERS] = "change",
+    static const char *const types[] = {[REQUEST_RENEW_SESSION] = "renew",
+                                        [REQUEST_CHANGE_MEMBERS] = "change",
                                         [REQUEST_TRANSFER] = "transfer",
                                         [REQUEST_SNAPSHOT] = "snapshot"};
     static const char *const outcomes[] = {
@@ -51,6 +52,9 @@ void script_set_result(struct http_fixture *f, char *text)
         .outcome = index_of(outcome, outcomes, T_COUNT(outcomes))};
 
     f->scripted_type = index_of(text, types, T_COUNT(types));
+    if (f->scripted_type == REQUEST_RENEW_SESSION) {
+        result.result = KV_SESSION_ENDED;
+    }
     (void)snprintf(result.reason, sizeof(result.reason), "%s", reason);
     http_fixture_script(f, &result, NULL);
 }
