@@ -78,7 +78,8 @@ int acl_reject(struct http_request *request, enum http_error error,
 
 /* Returns true if, since the request was authorized, its token has been removed
  * or has lost the required role or part of its key prefix. Call this after any
- * wait. It costs almost nothing unless the tokens have changed. */
+ * wait. It costs almost nothing unless the tokens have changed. If they have,
+ * it overwrites request->acl_entry, so keep no pointer into that. */
 bool acl_is_revoked(struct http_request *request);
 
 /* Sends a 401 or 403 for a revoked token, and returns the status. */
