@@ -27,7 +27,8 @@ struct leader_reply {
 };
 
 /* Reads a response, or the start of a large one, into *reply, which must be
- * zeroed. Returns false if it is malformed or does not arrive in time. */
+ * zeroed. Returns false if it is malformed, is a proxy's 5xx, or does not
+ * arrive in time. */
 bool leader_reply_read(struct leader_reply *reply,
                        const struct http_conn *from);
 
