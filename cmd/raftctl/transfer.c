@@ -148,7 +148,7 @@ int ctl_transfer(struct ctl *c)
     const cJSON *members = cJSON_GetObjectItemCaseSensitive(c->json, "members");
     char label[RAFT_MAX_NAME_BYTES];
 
-    if (status != CTL_OK || ctl_report_if_no_leader(c)) {
+    if (status != CTL_OK || ctl_require_leader(c) != CTL_OK) {
         return status != CTL_OK ? status : CTL_NO_LEADER;
     }
     const cJSON *target = find_target(c, members);
