@@ -119,4 +119,18 @@ printf 'link %s\nadmin ops 0123456789abcdef\n' "$first" >"$work/secrets1"
 wait_until 5 grep -q "reloaded the file.* tokens=1" "${log[1]}" || fail "the token is not loaded"
 printf 'link %s\n' "$first" >"$work/secrets1"
 wait_until 5 grep -q "reload failed.*no tokens left" "${log[1]}" || fail "the tokens are turned off"
+
+# ---- An edit that keeps the size is noticed, even in the second of a reload ------
+
+write_tokens() { # first word of the second token's line
+    printf 'link %s\nadmin ops 0123456789abcdef\n%s app 0123456789ghijkl\n' "$first" "$1" \
+        >"$work/secrets1"
+}
+# shellcheck disable=SC2317 # wait_until calls it
+has_tokens() { grep 'reloaded the file' "${log[1]}" | tail -n 1 | grep -q "tokens=$1"; }
+write_tokens read
+send_signal HUP "${pid[1]}"
+wait_until 5 has_tokens 2 || fail "the second token is not loaded"
+write_tokens '#ead'
+wait_until 10 has_tokens 1 || fail "the second token is not revoked"
 finish
