@@ -117,6 +117,11 @@ class Browser:
         self.until('document.querySelector(arguments[0]) !== null', selector)
         return self.ask('POST', '/element', using='css selector', value=selector)
 
+    def shows(self, selector: str) -> bool:
+        """Returns true if an element is in the window, and nothing covers its top or its bottom."""
+        return self.run("""const part = document.querySelector(arguments[0]), {x, width, top, bottom} = part.getBoundingClientRect();
+            return [top + 2, bottom - 2].every((y) => part.contains(document.elementFromPoint(x + width / 2, y)))""", selector)
+
     def click(self, selector, **kind):
         self.element(selector)  # only to wait, because a redraw may soon replace the element
         self.run("""document.querySelector(arguments[0])?.scrollIntoView({block: 'center'})""", selector)

@@ -19,7 +19,7 @@ prepare_node 4 # a test may start servers of its own
 prepare_node 5
 export RAFTD SPARE_ADDRESSES="${http[4]} ${raft[4]}" OTHER_ADDRESSES="${http[5]} ${raft[5]}"
 export PYTHONPATH=${BASH_SOURCE%/*} PYTHONDONTWRITEBYTECODE=1
-(($#)) || set -- playground display slides without goals story core live
+(($#)) || set -- playground display slides presenting without goals story core live
 # Keep Python's stderr, but hide the shell's notices about servers that a test
 # killed.
 { python3 -m unittest "$@" 2>&1 | tee "$work/results" >&3; } 3>&2 2>/dev/null
