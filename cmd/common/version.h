@@ -4,7 +4,7 @@
 #ifndef COMMON_VERSION_H
 #define COMMON_VERSION_H
 
-#define VERSION_NUMBER "0.19.1"
+#define VERSION_NUMBER "0.19.2"
 
 /* The build may define BUILD_COMMIT as the Unix time of the last git commit, in
  * a string. Despite its name, it is not a commit hash. */

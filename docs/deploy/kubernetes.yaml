@@ -64,7 +64,7 @@ spec:
           labelSelector: {matchLabels: {app: raftd}}
       containers:
         - name: raftd
-          image: registry.example/raftd:0.19.1
+          image: registry.example/raftd:0.19.2
           securityContext:
             allowPrivilegeEscalation: false
             capabilities: {drop: [ALL]}
