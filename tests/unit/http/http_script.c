@@ -52,7 +52,7 @@ void script_set_result(struct http_fixture *f, char *text)
         .outcome = index_of(outcome, outcomes, T_COUNT(outcomes))};
 
     f->scripted_type = index_of(text, types, T_COUNT(types));
-    if (f->scripted_type == REQUEST_RENEW_SESSION) {
+    if (strcmp(reason, "expired") == 0) {
         result.result = KV_SESSION_ENDED;
     }
     (void)snprintf(result.reason, sizeof(result.reason), "%s", reason);
